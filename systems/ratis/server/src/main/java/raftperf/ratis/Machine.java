@@ -107,7 +107,7 @@ final class Machine extends BaseStateMachine {
   public long takeSnapshot() throws IOException {
     TermIndex applied = getLastAppliedTermIndex();
     Path file = snapshots.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
-    Durable.write(file, server.snapshot());
+    Durable.write(file, server.view());
     FileInfo info = new FileInfo(file, MD5FileUtil.computeAndSaveMd5ForFile(file.toFile()));
     Durable.sync(file.getParent()); // Ratis prefers an older snapshot to one without its digest
     snapshots.updateLatestSnapshot(new SingleFileSnapshotInfo(info, applied));
@@ -141,7 +141,7 @@ final class Machine extends BaseStateMachine {
     Durable.sync(directory.getRoot().toPath()); // a received snapshot is a renamed directory
     SingleFileSnapshotInfo latest = snapshots.loadLatestSnapshot();
     if (latest != null) {
-      server.restore(latest.getIndex(), Files.readAllBytes(latest.getFile().getPath()));
+      server.restore(latest.getIndex(), latest.getFile().getPath());
       setLastAppliedTermIndex(latest.getTermIndex());
     }
   }

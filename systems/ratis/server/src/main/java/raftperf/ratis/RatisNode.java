@@ -43,6 +43,7 @@ public final class RatisNode implements Reconfigurable {
   private final Server server;
   private final Machine machine;
   private final boolean readsUseLog;
+  private final int entrySizeMax;
   private final List<Options.Address> addresses;
   private final RaftServer raft;
   private final RaftServer.Division division;
@@ -61,6 +62,7 @@ public final class RatisNode implements Reconfigurable {
     this.server = server;
     machine = new Machine(server);
     readsUseLog = settings.readsUseLog();
+    entrySizeMax = settings.entrySizeMax();
     addresses = options.nodes();
     raft = RaftServer.newBuilder()
         .setServerId(peer(options.member()).getId())
@@ -130,6 +132,16 @@ public final class RatisNode implements Reconfigurable {
             .thenCompose(submitted -> submitted)
         : submit(call, RaftClientRequest.readRequestType(), Message.EMPTY);
     return future.thenApply(RaftClientReply::isSuccess);
+  }
+
+  @Override
+  public boolean hasFollowerReads() {
+    return !readsUseLog;
+  }
+
+  @Override
+  public int entrySizeMax() {
+    return entrySizeMax;
   }
 
   private CompletableFuture<RaftClientReply> submit(

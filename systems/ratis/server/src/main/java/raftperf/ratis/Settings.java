@@ -21,6 +21,9 @@ import raftperf.wire.Options;
 /** The knobs of system.toml as the library's properties. README.md has the reasons. */
 record Settings(RaftProperties knobs, boolean readsUseLog) {
   private static final int RETRIES_MAX = 1_000_000_000;
+  // An upper bound on what Ratis adds to an entry: term, index, client id, call id and their tags.
+  private static final int ENTRY_OVERHEAD = 104;
+  private static final int RECORD_OVERHEAD = 8; // the length and checksum of an entry in a segment
 
   static Settings read(Flags flags) {
     RaftProperties knobs = new RaftProperties();
@@ -42,14 +45,29 @@ record Settings(RaftProperties knobs, boolean readsUseLog) {
     flags.isOn("--log-read-lock").ifPresent(on -> Log.setReadLockEnabled(knobs, on));
     flags.count("--segment-size", 1)
         .ifPresent(bytes -> Log.setSegmentSizeMax(knobs, SizeInBytes.valueOf(bytes)));
+    flags.count("--entry-size", 1024).ifPresent(bytes -> setEntrySize(knobs, bytes));
     flags.count("--snapshot-threshold", 1)
         .ifPresent(count -> Snapshot.setAutoTriggerThreshold(knobs, count));
     flags.count("--snapshot-trailing", 0)
         .ifPresent(count -> Log.setPurgePreservationLogNum(knobs, count));
     flags.duration("--retry-cache").ifPresent(age -> RetryCache.setExpiryTime(knobs, time(age)));
     // The library's read index can be stale, so it must be asked for.
-    return new Settings(knobs,
-        flags.choice("--read-mode", "read-index", "log").map("log"::equals).orElse(true));
+    String readMode = flags.choice("--read-mode", "log", "read-index", "lease").orElse("log");
+    Read.setLeaderLeaseEnabled(knobs, readMode.equals("lease"));
+    return new Settings(knobs, readMode.equals("log"));
+  }
+
+  /** Ratis does not start unless its write buffer holds the largest entry. */
+  private static void setEntrySize(RaftProperties knobs, long bytes) {
+    Log.Appender.setBufferByteLimit(knobs, SizeInBytes.valueOf(bytes));
+    if (bytes + RECORD_OVERHEAD > Log.WRITE_BUFFER_SIZE_DEFAULT.getSize()) {
+      Log.setWriteBufferSize(knobs, SizeInBytes.valueOf(bytes + RECORD_OVERHEAD));
+    }
+  }
+
+  /** The size of the largest entry of the server that fits into an entry of Ratis. */
+  int entrySizeMax() {
+    return Log.Appender.bufferByteLimit(knobs).getSizeInt() - ENTRY_OVERHEAD;
   }
 
   RaftProperties properties(Options options) {

@@ -41,6 +41,7 @@ import raftperf.wire.Server;
 public final class JRaftNode implements Reconfigurable {
   private final Server server;
   private final Machine machine;
+  private final boolean readsUseLog;
   private final List<Options.Address> addresses;
   private final Node node;
 
@@ -51,6 +52,7 @@ public final class JRaftNode implements Reconfigurable {
   private JRaftNode(Server server, Options options, Settings knobs) throws IOException {
     this.server = server;
     machine = new Machine(server, knobs);
+    readsUseLog = knobs.readsUseLog();
     NodeOptions settings = knobs.node();
     addresses = options.nodes();
     settings.setFsm(machine);
@@ -141,16 +143,25 @@ public final class JRaftNode implements Reconfigurable {
   public Future<Boolean> confirm() {
     CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     try {
-      node.readIndex(new byte[0], new ReadIndexClosure() {
-        @Override
-        public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
-          confirmed.complete(status.isOk());
-        }
-      });
+      if (readsUseLog) {
+        node.apply(new Task(ByteBuffer.allocate(0), status -> confirmed.complete(status.isOk())));
+      } else {
+        node.readIndex(new byte[0], new ReadIndexClosure() {
+          @Override
+          public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
+            confirmed.complete(status.isOk());
+          }
+        });
+      }
     } catch (RejectedExecutionException e) { // as in propose
       confirmed.complete(false);
     }
     return confirmed;
+  }
+
+  @Override
+  public boolean hasFollowerReads() {
+    return !readsUseLog;
   }
 
   @Override

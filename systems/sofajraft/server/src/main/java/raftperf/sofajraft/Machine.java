@@ -12,12 +12,12 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import raftperf.wire.Durable;
 import raftperf.wire.Events;
 import raftperf.wire.Server;
+import raftperf.wire.Snapshot;
 import raftperf.wire.Threads;
 
 /** The library's state machine. It also notes the term, which a Node does not tell. */
@@ -51,12 +51,19 @@ final class Machine extends StateMachineAdapter {
     return isLeading;
   }
 
-  /** The server answers its clients itself, so a task's closure runs only if the task fails. */
+  /**
+   * The server answers its clients itself, so a write's closure runs only if the write fails. An
+   * empty entry confirms reads.
+   */
   @Override
   public void onApply(Iterator entries) {
     settings.allowPause(); // Not at an election: a leader that is still cold may step down again.
     for (; entries.hasNext(); entries.next()) {
-      server.apply(entries.getIndex(), entries.getData());
+      if (entries.getData().hasRemaining()) {
+        server.apply(entries.getIndex(), entries.getData());
+      } else if (entries.done() != null) {
+        entries.done().run(Status.OK());
+      }
       sinceSnapshot++;
     }
     server.flush();
@@ -69,7 +76,7 @@ final class Machine extends StateMachineAdapter {
 
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-    byte[] state = server.snapshot();
+    Snapshot state = server.view();
     snapshots.execute(() -> {
       try {
         Durable.write(Path.of(writer.getPath(), FILE), state);
@@ -84,8 +91,7 @@ final class Machine extends StateMachineAdapter {
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
     try {
-      byte[] state = Files.readAllBytes(Path.of(reader.getPath(), FILE));
-      server.restore(reader.load().getLastIncludedIndex(), state);
+      server.restore(reader.load().getLastIncludedIndex(), Path.of(reader.getPath(), FILE));
       return true;
     } catch (IOException e) {
       Events.log("restore_failed", "reason", e);

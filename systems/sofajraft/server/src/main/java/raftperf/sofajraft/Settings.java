@@ -14,7 +14,7 @@ import raftperf.wire.Flags;
 
 /** The knobs of system.toml as the library's options. */
 record Settings(NodeOptions node, int snapshotThreshold, Optional<Integer> writeBuffer,
-    Optional<Boolean> preallocates, int pausedTimeoutMs) {
+    Optional<Boolean> preallocates, int pausedTimeoutMs, boolean readsUseLog) {
   // About 6 hours. The library multiplies its timeout by a percentage, as an int.
   private static final int TIMEOUT_MAX_MS = Integer.MAX_VALUE / 100;
 
@@ -37,14 +37,17 @@ record Settings(NodeOptions node, int snapshotThreshold, Optional<Integer> write
     flags.count("--batch-max", 1).ifPresent(raft::setMaxEntriesSize);
     flags.count("--append-buffer", 1).ifPresent(raft::setMaxAppendBufferSize);
     flags.isOn("--pipeline").ifPresent(raft::setReplicatorPipeline);
-    flags.choice("--read-mode", "read-index", "lease").ifPresent(mode -> raft.setReadOnlyOptions(
-        mode.equals("lease") ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe));
+    String readMode = flags.choice("--read-mode", "log", "read-index", "lease").orElse("");
+    if (readMode.equals("lease")) {
+      raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased);
+    }
     long pausedTimeoutMs = node.getElectionTimeoutMs()
         + flags.duration("--max-pause").orElse(Duration.ZERO).toMillis();
     // The library itself takes snapshots only by the clock.
     int snapshotThreshold = flags.count("--snapshot-threshold", 1).orElse(Integer.MAX_VALUE);
     return new Settings(node, snapshotThreshold, flags.count("--write-buffer", 1),
-        flags.isOn("--preallocate"), (int) Math.min(pausedTimeoutMs, TIMEOUT_MAX_MS));
+        flags.isOn("--preallocate"), (int) Math.min(pausedTimeoutMs, TIMEOUT_MAX_MS),
+        readMode.equals("log"));
   }
 
   /**
