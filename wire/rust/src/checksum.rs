@@ -3,6 +3,8 @@
 
 const APPEND: u64 = 2;
 const COMPARE_AND_SET: u64 = 3;
+const PUT_VALUE: u64 = 10;
+const PUT_KEY: u64 = 11;
 
 pub(crate) fn of_append(payload: &[u8]) -> u64 {
     hash(APPEND, payload)
@@ -11,6 +13,14 @@ pub(crate) fn of_append(payload: &[u8]) -> u64 {
 /// `words` are the key and the expected, desired and resulting values.
 pub(crate) fn of_compare_and_set(words: [u64; 4]) -> u64 {
     hash(COMPARE_AND_SET, words.map(u64::to_le_bytes).as_flattened())
+}
+
+pub(crate) fn of_put(key: u64, value: &[u8]) -> u64 {
+    let mut head = [0; 24];
+    let length = head.len().min(8 + value.len());
+    head[..8].copy_from_slice(&key.to_le_bytes());
+    head[8..length].copy_from_slice(&value[..length - 8]);
+    hash(PUT_VALUE, value).wrapping_add(hash(PUT_KEY, &head[..length]))
 }
 
 /// The specification's `h`.

@@ -6,7 +6,8 @@ use bytes::{Buf, BufMut, Bytes, BytesMut};
 use crate::{NodeId, Operation, Role, Status};
 
 const HEADER_BYTES: usize = 16;
-const BODY_MAX: usize = 1 << 20;
+const KEY_BYTES: usize = 8;
+const BODY_MAX: usize = KEY_BYTES + (16 << 20);
 const MAGIC: u64 = 0x4552_4957_5446_4152;
 
 const HELLO: u8 = 1;
@@ -18,6 +19,9 @@ const TRANSFER_LEADER: u8 = 6;
 const APPLIED_WRITES: u8 = 7;
 const MEMBERS: u8 = 8;
 const CHANGE_MEMBERS: u8 = 9;
+const PUT: u8 = 10;
+const GET_VALUE: u8 = 11;
+const DELAY_APPLY: u8 = 12;
 const IS_REPLY: u8 = 0x80;
 
 /// What a reply repeats of its request.
@@ -40,6 +44,9 @@ pub enum Request {
     Members,
     /// The action, and then its ids.
     ChangeMembers(Vec<u64>),
+    GetValue(u64),
+    /// In nanoseconds.
+    DelayApply(u64),
 }
 
 /// Takes the next request off `input`: nothing if it is not whole yet, or why it is
@@ -87,7 +94,8 @@ fn check(length: usize, kind: u8, status: u8, reserved: u16) -> Result<(), &'sta
         HELLO => length == 12,
         APPEND => length > 0,
         COMPARE_AND_SET => length == 24,
-        GET => length == 8,
+        PUT => length > KEY_BYTES,
+        GET | GET_VALUE | DELAY_APPLY => length == 8,
         STATUS | MEMBERS => length == 0,
         CHANGE_MEMBERS => (16..=520).contains(&length) && length.is_multiple_of(8),
         TRANSFER_LEADER => length == 4,
@@ -112,7 +120,10 @@ fn parse(kind: u8, mut body: Bytes) -> Result<Request, &'static str> {
             expected: body.get_u64_le(),
             desired: body.get_u64_le(),
         }),
+        PUT => Request::Write(Operation::Put { key: body.get_u64_le(), value: body }),
         GET => Request::Get(body.get_u64_le()),
+        GET_VALUE => Request::GetValue(body.get_u64_le()),
+        DELAY_APPLY => Request::DelayApply(body.get_u64_le()),
         TRANSFER_LEADER => Request::TransferLeader(body.get_i32_le()),
         APPLIED_WRITES => Request::AppliedWrites(body.get_u64_le(), body.get_u64_le()),
         MEMBERS => Request::Members,
@@ -129,8 +140,10 @@ pub enum Reply<'a> {
         node: NodeId,
         run_token: u64,
     },
-    /// A log index, or the value that a key has now.
+    /// A log index, the value that a key has now, or a count of delayed writes.
     Number(u64),
+    /// From the store.
+    Value(&'a [u8]),
     /// The value that a key has instead of the expected one.
     Mismatch(u64),
     Status(&'a Status),
@@ -172,6 +185,7 @@ impl Reply<'_> {
                 output.put_u32_le(BODY_MAX as u32);
             }
             Reply::Number(value) | Reply::Mismatch(value) => output.put_u64_le(*value),
+            Reply::Value(value) => output.put_slice(value),
             Reply::Status(status) => encode_status(status, output),
             Reply::Words(page) => page.iter().for_each(|word| output.put_u64_le(*word)),
             Reply::NotLeader(hint) => output.put_i32_le(index(*hint)),
@@ -301,7 +315,11 @@ mod tests {
                 assert!(input.is_empty());
                 assert_eq!(read, tag(&vector));
                 expect_request(request, &vector);
-            } else if vector.find("body_length_max").is_none_or(|max| max == "1048576") {
+            } else if vector.find("body_length_max").is_some() {
+                // The last field is each server's own.
+                let expected = [&hex[..hex.len() - 4], &16_777_224u32.to_le_bytes()].concat();
+                assert_eq!(encoded(&vector), expected, "{vector:?}");
+            } else {
                 assert_eq!(encoded(&vector), hex, "{vector:?}");
             }
         }
@@ -324,6 +342,14 @@ mod tests {
             assert!(end.is_err(), "{vector:?}");
             assert_eq!(frames, vector.number("frames"), "{vector:?}");
         }
+    }
+
+    #[test]
+    fn the_kinds_of_version_4_have_their_lengths() {
+        for (kind, length) in [(PUT, 8), (PUT, BODY_MAX + 1), (GET_VALUE, 9), (DELAY_APPLY, 0)] {
+            assert!(check(length, kind, 0, 0).is_err(), "{kind} {length}");
+        }
+        assert_eq!(check(8, DELAY_APPLY + 1, 0, 0), Err("unknown kind"));
     }
 
     #[test]

@@ -20,6 +20,17 @@ pub enum Durability {
     Fsync,
 }
 
+/// For a server's `--read-mode`.
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+pub enum ReadMode {
+    /// A read waits for a round of the leader's heartbeats
+    ReadIndex,
+    /// A read trusts the leader's lease
+    Lease,
+    /// Each read is an entry of the log, so only the leader serves it
+    Log,
+}
+
 #[derive(Clone, Debug, Args)]
 #[group(skip)]
 pub struct Options {

@@ -4,10 +4,11 @@
 use std::future::Future;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use serde::Serialize;
 use tokio::net::TcpStream;
 
-use crate::{Change, Compared, Members, Operation, Stop};
+use crate::{ApplyTime, Change, Compared, Members, Operation, Stop};
 
 /// A node's index in the cluster's list, from 0.
 pub type NodeId = u64;
@@ -71,9 +72,14 @@ pub trait Raft: Send + Sync + Sized + 'static {
         operation: Operation,
     ) -> impl Future<Output = Result<Self::Proposal, Refusal>> + Send;
 
-    /// Succeeds once a quorum has said after the call that this node leads, and all that was
-    /// acknowledged before the call is applied. Calls overlap.
+    /// Succeeds once this replica has applied all that any node acknowledged before the call.
+    /// Calls overlap.
     fn confirm(&self) -> impl Future<Output = Result<(), Refusal>> + Send;
+
+    /// If so, each read is proposed as [`Operation::Read`], and `confirm` is not called.
+    fn reads_use_log(&self) -> bool {
+        false
+    }
 
     /// The value of `key` in this replica.
     fn value(&self, key: u64) -> u64;
@@ -83,7 +89,17 @@ pub trait Raft: Send + Sync + Sized + 'static {
         None
     }
 
-    /// From memory. Without it, a server speaks version 2 at most.
+    /// [`crate::State::stored_value`] of this replica. Version 4 needs it and `apply_time`.
+    fn stored_value(&self, _key: u64) -> Option<Bytes> {
+        None
+    }
+
+    /// What this node's [`crate::Pacer`] waits for.
+    fn apply_time(&self) -> Option<&ApplyTime> {
+        None
+    }
+
+    /// From memory. Without it, a server does not speak version 3, and has no members in version 4.
     fn members(&self) -> Option<Members> {
         None
     }

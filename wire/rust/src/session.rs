@@ -16,29 +16,43 @@ use tokio::net::TcpStream;
 use tokio::task::{unconstrained, JoinSet};
 
 use crate::frame::{decode, Reply, Request, Tag};
-use crate::{events, Change, Compared, NodeId, Operation, Raft, Refusal, Role, Stop, Written};
+use crate::{
+    events, Change, Compared, Members, NodeId, Operation, Raft, Refusal, Role, Stop, Written,
+};
 
 const INPUT_BYTES: usize = 64 << 10;
 /// Requests without an answer above which a connection is told *busy*.
 const OPEN_MAX: usize = 1 << 16;
-/// Unsent bytes of replies above which a connection is not read.
+/// Unsent bytes of replies above which a connection is not read, and its gets are not answered.
 const OUTPUT_MAX: usize = 1 << 20;
 /// After so long the client is told *busy*, and the change goes on.
 const CHANGE_PATIENCE: Duration = Duration::from_millis(400);
 
-/// Each get with its key.
-type Gets = Vec<(Tag, u64)>;
+/// What a get or a get_value asks for.
+#[derive(Clone, Copy)]
+enum Key {
+    Number(u64),
+    Stored(u64),
+}
+
+type Gets = Vec<(Tag, Key)>;
+
+/// A request in the log. It has a key if it is a read.
+type Logged = (Tag, Option<Key>);
 
 /// One client's connection.
 struct Session<R: Raft> {
     node: Arc<R>,
-    is_greeted: bool,
+    /// 0 before the hello.
+    version: u16,
     is_stopping: bool,
     /// Writes in the log, in its order, which is that of their answers.
-    writes: VecDeque<(Tag, R::Proposal)>,
+    writes: VecDeque<(Logged, R::Proposal)>,
     /// Gets that arrived together share one confirmation.
     new_gets: Gets,
     confirmations: JoinSet<(Gets, Result<(), Refusal>)>,
+    /// They wait for room in `output`, since a few bytes of request can ask for 16 MiB.
+    confirmed_gets: VecDeque<(Tag, Key)>,
     open_gets: usize,
     output: BytesMut,
 }
@@ -52,11 +66,12 @@ pub async fn serve<R: Raft>(stream: TcpStream, node: Arc<R>, stop: Stop) {
     let peer = stream.peer_addr();
     let session = Session {
         node,
-        is_greeted: false,
+        version: 0,
         is_stopping: false,
         writes: VecDeque::new(),
         new_gets: Gets::new(),
         confirmations: JoinSet::new(),
+        confirmed_gets: VecDeque::new(),
         open_gets: 0,
         output: BytesMut::new(),
     };
@@ -68,13 +83,13 @@ pub async fn serve<R: Raft>(stream: TcpStream, node: Arc<R>, stop: Stop) {
 
 /// Moves all writes that have ended from the front of `writes` to `ended`. Ready if there are any.
 fn take_ended<P: Future<Output = Written> + Unpin>(
-    writes: &mut VecDeque<(Tag, P)>,
-    ended: &mut Vec<(Tag, Written)>,
+    writes: &mut VecDeque<(Logged, P)>,
+    ended: &mut Vec<(Logged, Written)>,
     context: &mut Context,
 ) -> Poll<()> {
-    while let Some((tag, proposal)) = writes.front_mut() {
+    while let Some((logged, proposal)) = writes.front_mut() {
         let Poll::Ready(written) = Pin::new(proposal).poll(context) else { break };
-        ended.push((*tag, written));
+        ended.push((*logged, written));
         writes.pop_front();
     }
     if ended.is_empty() {
@@ -90,6 +105,7 @@ impl<R: Raft> Session<R> {
         let mut input = BytesMut::with_capacity(INPUT_BYTES);
         let mut ended = Vec::new();
         let closed = loop {
+            self.answer_gets();
             let is_idle = self.open() == 0 && self.output.is_empty();
             if is_idle && stop.is_requested() {
                 return None;
@@ -104,12 +120,12 @@ impl<R: Raft> Session<R> {
                     _ => return None,
                 },
                 () = some_ended => {
-                    if !ended.drain(..).all(|(tag, written)| self.answer_write(tag, written)) {
+                    if !ended.drain(..).all(|(logged, written)| self.end_proposal(logged, written)) {
                         break None;
                     }
                 }
                 Some(Ok((gets, confirmed))) = self.confirmations.join_next() => {
-                    self.answer_gets(gets, confirmed);
+                    self.end_confirmation(gets, confirmed);
                 }
                 received = read.read_buf(&mut input), if self.output.len() < OUTPUT_MAX => {
                     if !received.is_ok_and(|bytes| bytes > 0) {
@@ -134,18 +150,27 @@ impl<R: Raft> Session<R> {
 
     /// Handles all whole frames of `input`.
     async fn consume(&mut self, input: &mut BytesMut) -> Result<(), Closed> {
-        while let Some((tag, request)) = decode(input, !self.is_greeted).map_err(Some)? {
+        while let Some((tag, request)) = decode(input, self.version == 0).map_err(Some)? {
             match request {
-                Request::Write(_) | Request::Get(_) if self.is_stopping => {
+                Request::Write(Operation::Put { .. }) | Request::GetValue(_)
+                    if self.version < 4 =>
+                {
+                    return Err(Some("unknown kind"));
+                }
+                Request::Write(_) | Request::Get(_) | Request::GetValue(_) if self.is_stopping => {
                     self.refuse(tag, Refusal::NotLeader(None));
                 }
-                Request::Write(_) | Request::Get(_) if self.open() >= OPEN_MAX => {
+                Request::Write(_) | Request::Get(_) | Request::GetValue(_)
+                    if self.open() >= OPEN_MAX =>
+                {
                     self.refuse(tag, Refusal::Busy);
                 }
-                Request::Write(operation) => self.write(tag, operation).await,
-                Request::Get(key) => {
-                    self.new_gets.push((tag, key));
-                    self.open_gets += 1;
+                Request::Write(operation) => self.propose((tag, None), operation).await,
+                Request::Get(key) => self.get(tag, Key::Number(key)).await,
+                Request::GetValue(key) => self.get(tag, Key::Stored(key)).await,
+                Request::DelayApply(nanoseconds) => {
+                    let time = self.node.apply_time().ok_or("unknown kind")?;
+                    self.reply(tag, Reply::Number(time.delay(nanoseconds)));
                 }
                 Request::Hello(lowest, highest) => self.greet(tag, lowest, highest)?,
                 Request::AppliedWrites(stream, from) => {
@@ -153,11 +178,11 @@ impl<R: Raft> Session<R> {
                     self.reply(tag, Reply::Words(&page));
                 }
                 Request::Members => {
-                    let members = self.node.members().ok_or("unknown kind")?;
+                    let members = self.members()?;
                     self.reply(tag, Reply::Words(&members.words()));
                 }
                 Request::ChangeMembers(words) => {
-                    self.node.members().ok_or("unknown kind")?;
+                    self.members()?;
                     self.change_members(tag, &words).await;
                 }
                 Request::Status => {
@@ -175,8 +200,10 @@ impl<R: Raft> Session<R> {
     }
 
     fn greet(&mut self, tag: Tag, lowest: u16, highest: u16) -> Result<(), Closed> {
+        let has_store = self.node.stored_value(0).is_some() && self.node.apply_time().is_some();
         let newest = match (self.node.applied_writes(0, 0), self.node.members()) {
             (None, _) => 1,
+            (Some(_), _) if has_store => 4,
             (Some(_), None) => 2,
             (Some(_), Some(_)) => 3,
         };
@@ -185,10 +212,15 @@ impl<R: Raft> Session<R> {
             self.reply(tag, Reply::Error(&format!("this server speaks up to version {newest}")));
             return Err(None);
         }
-        self.is_greeted = true;
+        self.version = version;
         let status = self.node.status();
         self.reply(tag, Reply::Hello { version, node: status.node, run_token: status.run_token });
         Ok(())
+    }
+
+    fn members(&self) -> Result<Members, Closed> {
+        let fixed = || (self.version >= 3).then(Members::default);
+        self.node.members().or_else(fixed).ok_or(Some("unknown kind"))
     }
 
     fn reply(&mut self, tag: Tag, reply: Reply) {
@@ -202,11 +234,19 @@ impl<R: Raft> Session<R> {
         }
     }
 
-    async fn write(&mut self, tag: Tag, operation: Operation) {
+    async fn propose(&mut self, (tag, key): Logged, operation: Operation) {
         match self.node.propose(operation).await {
-            Ok(proposal) => self.writes.push_back((tag, proposal)),
+            Ok(proposal) => self.writes.push_back(((tag, key), proposal)),
             Err(refusal) => self.refuse(tag, refusal),
         }
+    }
+
+    async fn get(&mut self, tag: Tag, key: Key) {
+        if self.node.reads_use_log() {
+            return self.propose((tag, Some(key)), Operation::Read).await;
+        }
+        self.new_gets.push((tag, key));
+        self.open_gets += 1;
     }
 
     async fn transfer_leader(&mut self, tag: Tag, to: i32) {
@@ -241,6 +281,19 @@ impl<R: Raft> Session<R> {
     }
 
     /// False if nothing true can be said.
+    fn end_proposal(&mut self, (tag, key): Logged, written: Written) -> bool {
+        let Some(key) = key else { return self.answer_write(tag, written) };
+        match written {
+            Written::Applied { .. } => {
+                self.confirmed_gets.push_back((tag, key));
+                self.open_gets += 1;
+            }
+            Written::Refused(refusal) => self.refuse(tag, refusal),
+            Written::Unknown => self.refuse(tag, Refusal::NotLeader(None)),
+        }
+        true
+    }
+
     fn answer_write(&mut self, tag: Tag, written: Written) -> bool {
         match written {
             Written::Applied { index, compared } => {
@@ -257,12 +310,26 @@ impl<R: Raft> Session<R> {
         true
     }
 
-    fn answer_gets(&mut self, gets: Gets, confirmed: Result<(), Refusal>) {
-        self.open_gets -= gets.len();
-        for (tag, key) in gets {
-            match confirmed {
-                Ok(()) => self.reply(tag, Reply::Number(self.node.value(key))),
-                Err(refusal) => self.refuse(tag, refusal),
+    fn end_confirmation(&mut self, gets: Gets, confirmed: Result<(), Refusal>) {
+        match confirmed {
+            Ok(()) => self.confirmed_gets.extend(gets),
+            Err(refusal) => {
+                self.open_gets -= gets.len();
+                gets.into_iter().for_each(|(tag, _)| self.refuse(tag, refusal));
+            }
+        }
+    }
+
+    fn answer_gets(&mut self) {
+        while self.output.len() < OUTPUT_MAX {
+            let Some((tag, key)) = self.confirmed_gets.pop_front() else { return };
+            self.open_gets -= 1;
+            match key {
+                Key::Number(key) => self.reply(tag, Reply::Number(self.node.value(key))),
+                Key::Stored(key) => {
+                    let value = self.node.stored_value(key).unwrap_or_default();
+                    self.reply(tag, Reply::Value(&value));
+                }
             }
         }
     }

@@ -48,9 +48,7 @@ impl Vector {
             let once = (0..digits.len())
                 .step_by(2)
                 .map(|i| u8::from_str_radix(&digits[i..i + 2], 16).expect("hexadecimal"));
-            for _ in 0..times.parse::<usize>().expect("decimal") {
-                bytes.extend(once.clone());
-            }
+            bytes.append(&mut Vec::from_iter(once).repeat(times.parse().expect("decimal")));
         }
         bytes
     }

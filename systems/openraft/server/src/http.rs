@@ -15,7 +15,7 @@ use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{Infallible, RaftError};
-use openraft::{BasicNode, ReadPolicy};
+use openraft::BasicNode;
 use raftperf_wire::{NodeId, Raft, Role, Stop};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,8 @@ use tokio::net::TcpStream;
 use crate::node::Node;
 use crate::types::{Command, TypeConfig};
 
-const BODY_MAX: usize = 2 << 20;
+/// A value of 16 MiB, with room for its key and the JSON around them.
+const BODY_MAX: usize = 17 << 20;
 
 type Reply = Response<Full<Bytes>>;
 
@@ -73,10 +74,10 @@ async fn answer(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, &
 
 async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Failure> {
     let (head, body) = request.into_parts();
-    let body = Limited::new(body, BODY_MAX)
-        .collect()
-        .await
-        .map_err(|error| Failure::Refused(StatusCode::PAYLOAD_TOO_LARGE, error.to_string()))?;
+    let body = Limited::new(body, BODY_MAX).collect().await.map_err(|error| {
+        let reason = format!("{error}; raftperf's server takes bodies of up to {BODY_MAX} bytes");
+        Failure::Refused(StatusCode::PAYLOAD_TOO_LARGE, reason)
+    })?;
     let body = body.to_bytes();
     match (head.method, head.uri.path()) {
         (Method::POST, "/write") => {
@@ -89,8 +90,8 @@ async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Fa
         (Method::POST, "/read") => Ok(read(node, &parse::<String>(&body)?)),
         (Method::POST, "/consistent_read") => {
             let key = parse::<String>(&body)?;
-            match node.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
-                Ok(_) => Ok(read(node, &key)),
+            match node.linearize().await {
+                Ok(()) => Ok(read(node, &key)),
                 Err(error) => Ok(ok(&Err::<(), _>(error))),
             }
         }
@@ -113,6 +114,9 @@ async fn route(node: &Arc<Node>, request: Request<Incoming>) -> Result<Reply, Fa
         (Method::GET, "/raftperf/status") => Ok(ok(&status(node))),
         (Method::GET, "/raftperf/applied-writes") => applied_writes(node, head.uri.query()),
         (Method::POST, "/raftperf/write") => probe(node).await,
+        (Method::POST, "/raftperf/delay-apply") => {
+            Ok(ok(&node.state.apply_time.delay(parse(&body)?)))
+        }
         (Method::POST, "/raftperf/transfer-leader") => {
             transfer_leader(node, parse::<Transfer>(&body)?.node).await.map_err(unavailable)?;
             Ok(ok(&json!({})))

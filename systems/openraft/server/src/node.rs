@@ -7,22 +7,26 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use bytes::Bytes;
 use openraft::async_runtime::WatchReceiver;
-use openraft::errors::ForwardToLeader;
+use openraft::errors::{ForwardToLeader, RaftError};
 use openraft::impls::ProgressResponder;
+use openraft::raft::linearizable_read::Linearizer;
 use openraft::type_config::alias::{OneshotReceiverOf, WatchReceiverOf};
 use openraft::{Config, RaftMetrics, ReadPolicy, ServerState, SnapshotPolicy};
 use raftperf_wire::{
-    disk, node_of, Change, Durability, Members, NodeId, Operation, Refusal, Status, Stop, Written,
+    disk, node_of, ApplyTime, Change, Durability, Members, NodeId, Operation, ReadMode, Refusal,
+    Status, Stop, Written,
 };
 use tokio::net::TcpStream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
 use crate::log_store::LogStore;
 use crate::options::{self, Options, Protocol};
-use crate::peers::{self, Peers};
+use crate::peers::{self, LeaderReads, Peers};
 use crate::state_machine::StateMachine;
-use crate::types::{Command, Raft, TypeConfig, WriteError, WriteResult};
+use crate::types::{Command, Raft, ReadError, TypeConfig, WriteError, WriteResult};
 use crate::{http, leadership, members};
 
 pub struct Node {
@@ -36,6 +40,9 @@ pub struct Node {
     /// openraft's own view of itself; read without asking its task.
     pub metrics: WatchReceiverOf<TypeConfig, RaftMetrics<TypeConfig>>,
     protocol: Protocol,
+    read_mode: ReadMode,
+    leader_reads: LeaderReads,
+    election_timeout: Duration,
     run_token: u64,
     /// One permit for each further write of a wire client that may be in flight.
     room: Arc<Semaphore>,
@@ -54,7 +61,7 @@ impl Node {
         let common = &options.common;
         let config = Arc::new(config(options)?);
         let mut recovered = disk::open::<TypeConfig>(common, options.group_max.into())?;
-        let state = StateMachine::recover(&mut recovered);
+        let state = StateMachine::recover(&mut recovered, ApplyTime::new(options.apply_time));
         let peers = Peers::new(common.clone(), options.election_timeout);
         let log = LogStore::recover(recovered);
         let raft = Raft::new(common.member(), config, peers.clone(), log, state.clone())
@@ -63,7 +70,7 @@ impl Node {
         tokio::spawn(leadership::watch(raft.clone()));
         if options.bootstrap && common.node == 0 && common.join_as.is_none() {
             let founders = common.first_members().to_vec();
-            tokio::spawn(leadership::bootstrap(raft.clone(), peers, founders));
+            tokio::spawn(leadership::bootstrap(raft.clone(), peers.clone(), founders));
         }
         Ok(Arc::new(Self {
             id: common.member(),
@@ -73,6 +80,9 @@ impl Node {
             raft,
             state,
             protocol: options.protocol,
+            read_mode: options.read_mode,
+            leader_reads: LeaderReads::new(peers),
+            election_timeout: options.election_timeout,
             run_token: common.run_token,
             room: Arc::new(Semaphore::new(options.pending_max as usize)),
         }))
@@ -84,6 +94,34 @@ impl Node {
             Ok(result) => definite(result.await.ok()),
             Err(refusal) => Some(Err(WriteError::ForwardToLeader(refusal))),
         }
+    }
+
+    /// Succeeds once this replica has applied all that was acknowledged before the call.
+    pub async fn linearize(&self) -> Result<(), ReadError> {
+        let is_done = if self.read_mode == ReadMode::Log {
+            matches!(self.write(Command::Read).await, Some(Ok(_)))
+        } else if let Some(to) = self.refusal() {
+            timeout(self.election_timeout, self.catch_up(&to)).await == Ok(Some(()))
+        } else {
+            return self.raft.ensure_linearizable(self.read_policy()).await.map(drop);
+        };
+        let to = || self.refusal().unwrap_or_else(ForwardToLeader::empty);
+        is_done.then_some(()).ok_or_else(|| RaftError::APIError(to().into()))
+    }
+
+    fn read_policy(&self) -> ReadPolicy {
+        match self.read_mode {
+            ReadMode::Lease => ReadPolicy::LeaseRead,
+            ReadMode::ReadIndex | ReadMode::Log => ReadPolicy::ReadIndex,
+        }
+    }
+
+    /// A follower read, as the documentation of `Raft::get_read_linearizer` describes it.
+    async fn catch_up(&self, to: &ForwardToLeader<TypeConfig>) -> Option<()> {
+        let leader = to.leader_id?;
+        let index = self.leader_reads.read_index(leader, &to.leader_node.as_ref()?.addr).await?;
+        let linearizer = Linearizer::new(leader, index.noop, index.committed, None);
+        linearizer.await_ready(&self.raft).await.ok().map(drop)
     }
 
     /// Puts a command into the log. Commands are taken in the order of the calls.
@@ -160,17 +198,26 @@ impl raftperf_wire::Raft for Node {
     }
 
     async fn confirm(&self) -> Result<(), Refusal> {
-        match self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
-            Ok(_) => Ok(()),
-            Err(error) => {
-                let leader = error.forward_to_leader().and_then(|to| to.leader_id);
-                Err(Refusal::NotLeader(leader.map(node_of)))
-            }
-        }
+        self.linearize().await.map_err(|error| {
+            let leader = error.forward_to_leader().and_then(|to| to.leader_id);
+            Refusal::NotLeader(leader.map(node_of))
+        })
+    }
+
+    fn reads_use_log(&self) -> bool {
+        self.read_mode == ReadMode::Log
     }
 
     fn value(&self, key: u64) -> u64 {
         self.state.value(key)
+    }
+
+    fn stored_value(&self, key: u64) -> Option<Bytes> {
+        Some(self.state.stored_value(key))
+    }
+
+    fn apply_time(&self) -> Option<&ApplyTime> {
+        Some(&self.state.apply_time)
     }
 
     fn applied_writes(&self, stream: u64, from: u64) -> Option<Vec<u64>> {
@@ -191,7 +238,8 @@ impl raftperf_wire::Raft for Node {
     }
 
     async fn serve_peer(self: Arc<Self>, stream: TcpStream) {
-        let _ = peers::serve(stream, self.id, &self.raft).await; // The peer notices, and connects again.
+        // After an error, the peer connects again.
+        let _ = peers::serve(stream, self.id, &self.raft, self.read_policy()).await;
     }
 
     async fn serve_client(self: Arc<Self>, stream: TcpStream, stop: Stop) {

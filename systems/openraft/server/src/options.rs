@@ -4,6 +4,7 @@ use std::time::Duration;
 use clap::builder::BoolishValueParser;
 use clap::ArgAction::Set;
 use clap::{Parser, ValueEnum};
+use raftperf_wire::ReadMode;
 
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
 pub enum Protocol {
@@ -58,6 +59,12 @@ pub struct Options {
     /// Entries that the library passes to its log store in one call
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..), default_value = "4096")]
     pub append_batch: u64,
+    /// How a read is made linearizable
+    #[arg(long, value_enum, default_value = "read-index")]
+    pub read_mode: ReadMode,
+    /// How long the state machine takes for each write, without using the CPU
+    #[arg(long, value_parser = humantime::parse_duration, default_value = "0s")]
+    pub apply_time: Duration,
     /// Applied entries between two purges of the log
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..), default_value = "100000")]
     pub snapshot_threshold: u64,

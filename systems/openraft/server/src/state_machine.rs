@@ -5,13 +5,14 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::{io, mem};
 
+use bytes::Bytes;
 use futures_util::{Stream, StreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::type_config::alias::{SnapshotMetaOf, StoredMembershipOf};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use raftperf_wire::checksum::hash;
 use raftperf_wire::disk::{Recovered, SnapshotFile};
-use raftperf_wire::{events, Operation, Status};
+use raftperf_wire::{events, ApplyTime, Operation, Pacer, Status};
 use serde::{Deserialize, Serialize};
 
 use crate::types::{Applied, Command, Entry, LogId, Snapshot, TypeConfig};
@@ -32,6 +33,10 @@ fn identity_in(text: &str) -> Option<[u8; 16]> {
         *byte = half(low)? | half(low + 8)? << 4;
     }
     Some(identity)
+}
+
+fn is_write(entry: &Entry) -> bool {
+    matches!(&entry.payload, EntryPayload::Normal(command) if !matches!(command, Command::Read))
 }
 
 /// What all replicas agree on. Snapshots store the fields in this order.
@@ -74,6 +79,8 @@ impl State {
             Command::CompareAndSet { key, expected, desired } => {
                 Operation::CompareAndSet { key, expected, desired }
             }
+            Command::Read => Operation::Read,
+            Command::Put { key, value } => Operation::Put { key, value },
             Command::Set { key, value } => {
                 let mix = hash(hash(SET, key.as_bytes()), value.as_bytes());
                 self.common.count_identified(&identity_in(&value).unwrap_or_default(), mix);
@@ -94,14 +101,16 @@ impl State {
 pub struct StateMachine {
     state: Arc<Mutex<State>>,
     file: Option<SnapshotFile<TypeConfig>>,
+    pub apply_time: Arc<ApplyTime>,
 }
 
 impl StateMachine {
     /// Takes the snapshot out of `recovered`.
-    pub fn recover(recovered: &mut Recovered<TypeConfig>) -> Self {
+    pub fn recover(recovered: &mut Recovered<TypeConfig>, apply_time: Arc<ApplyTime>) -> Self {
         Self {
             state: Arc::new(Mutex::new(mem::take(&mut recovered.snapshot))),
             file: recovered.disk.as_ref().map(|disk| disk.snapshots.clone()),
+            apply_time,
         }
     }
 
@@ -124,6 +133,11 @@ impl StateMachine {
     /// Likewise; 0 for a key that was never written.
     pub fn value(&self, key: u64) -> u64 {
         self.state().common.value(key)
+    }
+
+    /// Likewise; empty for a key that was never put.
+    pub fn stored_value(&self, key: u64) -> Bytes {
+        self.state().common.stored_value(key)
     }
 
     pub fn applied_writes(&self, stream: u64, from: u64) -> Vec<u64> {
@@ -164,7 +178,11 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     where
         S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
+        let mut pacer = Pacer::new(self.apply_time.clone());
         while let Some((entry, responder)) = entries.next().await.transpose()? {
+            if is_write(&entry) && pacer.begin() {
+                pacer.wait().await;
+            }
             let applied = self.state().apply(entry);
             if let Some(responder) = responder {
                 responder.send(applied);

@@ -25,6 +25,8 @@ pub type Entry = EntryOf<TypeConfig>;
 pub type LogId = LogIdOf<TypeConfig>;
 pub type Vote = VoteOf<TypeConfig>;
 pub type Snapshot = SnapshotOf<TypeConfig, State>;
+pub type ReadError =
+    openraft::errors::RaftError<TypeConfig, openraft::errors::LinearizableReadError<TypeConfig>>;
 pub type WriteError = openraft::errors::ClientWriteError<TypeConfig>;
 pub type WriteResult = openraft::raft::ClientWriteResult<TypeConfig>;
 
@@ -50,6 +52,8 @@ pub enum Command {
     Set { key: Arc<str>, value: Arc<str> },
     Append { payload: Bytes },
     CompareAndSet { key: u64, expected: u64, desired: u64 },
+    Put { key: u64, value: Bytes },
+    Read,
 }
 
 impl Command {
@@ -58,7 +62,8 @@ impl Command {
         let payload = match self {
             Self::Set { key, value } => key.len() + value.len(),
             Self::Append { payload } => payload.len(),
-            Self::CompareAndSet { .. } => 0,
+            Self::CompareAndSet { .. } | Self::Read => 0,
+            Self::Put { value, .. } => value.len(),
         };
         size_of::<Self>() + payload
     }
@@ -71,6 +76,8 @@ impl From<Operation> for Command {
             Operation::CompareAndSet { key, expected, desired } => {
                 Self::CompareAndSet { key, expected, desired }
             }
+            Operation::Put { key, value } => Self::Put { key, value },
+            Operation::Read => Self::Read,
         }
     }
 }

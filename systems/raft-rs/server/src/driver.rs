@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //! The task that owns the `RawNode`: it steps all waiting events, then handles one `Ready`. As in
-//! TiKV, it goes on while the log is synced, and reports that with `on_persist_ready`.
+//! TiKV, it goes on while the log is synced, and reports that with `on_persist_ready`. It also
+//! goes on while a write takes its apply time, and reports that with `advance_apply_to`.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -13,7 +14,7 @@ use raft::eraftpb::{ConfChangeV2, ConfState, Entry, Message, MessageType};
 use raft::{Config, RawNode, SnapshotStatus, StateRole, INVALID_ID};
 use raftperf_wire::events::Roles;
 use raftperf_wire::peers::Outbox;
-use raftperf_wire::{events, fail, Change, Refusal, Role, Written};
+use raftperf_wire::{events, fail, Change, Pacer, Refusal, Role, Written};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::MissedTickBehavior;
 
@@ -21,7 +22,7 @@ use crate::members::{members_of, node_id, steps_between};
 use crate::node::Shared;
 use crate::options::Options;
 use crate::requests::{Reader, Reads, Writer, Writes};
-use crate::storage::{changes_members, Id, Store};
+use crate::storage::{changes_members, is_write, Id, Store};
 
 pub enum Event {
     /// With the entry's data.
@@ -53,9 +54,12 @@ pub struct Driver {
     new_writes: Vec<(Bytes, Writer)>,
     writes: Writes,
     reads: Reads,
+    /// The term and the leader that the open reads rely on.
+    read_leader: Option<(u64, u64)>,
+    /// Committed entries. While there are any, the first one waits for `pacer`.
+    unapplied: VecDeque<Entry>,
+    pacer: Pacer,
     roles: Roles,
-    /// The term in which this node leads.
-    led_term: Option<u64>,
     ticks_since_led: usize,
     tick: Duration,
     last_snapshot: u64,
@@ -70,6 +74,7 @@ impl Driver {
         store: Store,
         shared: Shared,
         events: mpsc::UnboundedSender<Event>,
+        pacer: Pacer,
     ) -> Result<Self, String> {
         let applied = shared.lock().replica.applied.index;
         let config = Config { applied, ..options.config()? };
@@ -88,9 +93,11 @@ impl Driver {
             unstored: VecDeque::new(),
             new_writes: Vec::new(),
             writes: Writes::default(),
-            reads: Reads::default(),
+            reads: Reads::new(),
+            read_leader: None,
+            unapplied: VecDeque::new(),
+            pacer,
             roles: Roles::default(),
-            led_term: None,
             ticks_since_led: 0,
             tick: options.tick(),
             last_snapshot: applied,
@@ -107,12 +114,16 @@ impl Driver {
         let mut events = Vec::new();
         loop {
             tokio::select! {
-                biased;
-                _ = ticks.tick() => self.tick(),
-                _ = queue.recv_many(&mut events, usize::MAX) => {
-                    events.drain(..).for_each(|event| self.handle(event));
-                }
+                           biased;
+                           _ = ticks.tick() => self.tick(),
+                           () = self.pacer.wait() => {
+            let waited = self.unapplied.pop_front();
+            self.apply(waited);
             }
+                           _ = queue.recv_many(&mut events, usize::MAX) => {
+                               events.drain(..).for_each(|event| self.handle(event));
+                           }
+                       }
             self.propose();
             while self.start_reads() || self.raw.has_ready() {
                 self.handle_ready().await;
@@ -131,6 +142,10 @@ impl Driver {
         // The next leader's first commit decides the open writes. Without it they stay unknown.
         if self.ticks_since_led > self.raw.raft.election_timeout() {
             self.writes.abandon();
+        }
+        // Nothing tells a follower that its leader has dropped a round.
+        if !self.leads() {
+            self.reads.tick(self.raw.raft.election_timeout());
         }
     }
 
@@ -196,15 +211,16 @@ impl Driver {
         members
     }
 
-    /// Asks for one `ReadIndex` for all new reads. Returns whether it did.
+    /// Asks for one `ReadIndex` for all new reads, which a follower forwards. Returns whether it did.
     fn start_reads(&mut self) -> bool {
         // raft-rs forgets its rounds when a leadership ends, and ignores them until the next one
         // has committed an entry.
-        let led_term = self.leads().then_some(self.raw.raft.term);
-        if mem::replace(&mut self.led_term, led_term) != led_term || led_term.is_none() {
+        let raft = &self.raw.raft;
+        let leader = (raft.leader_id != INVALID_ID).then_some((raft.term, raft.leader_id));
+        if mem::replace(&mut self.read_leader, leader) != leader || leader.is_none() {
             self.reads.refuse();
         }
-        if led_term.is_none() || !self.raw.raft.commit_to_current_term() {
+        if leader.is_none() || (self.leads() && !self.raw.raft.commit_to_current_term()) {
             return false;
         }
         self.reads.start_round().map(|context| self.raw.read_index(context)).is_some()
@@ -224,6 +240,8 @@ impl Driver {
             store.install(ready.snapshot()).await;
             self.last_snapshot = ready.snapshot().get_metadata().index;
             self.writes.abandon();
+            self.unapplied.clear();
+            self.pacer.rest();
         }
         let events = self.events.clone();
         let done = move || _ = events.send(Event::Stored(number));
@@ -245,7 +263,8 @@ impl Driver {
         if let Some(change) = committed.iter().rfind(|entry| changes_members(entry)) {
             self.raw.mut_store().save_commit(change.index).await;
         }
-        self.apply(committed);
+        self.unapplied.extend(committed);
+        self.apply(None);
     }
 
     /// Completes every `Ready` up to `number`, and those behind them that changed nothing.
@@ -275,11 +294,24 @@ impl Driver {
         }
     }
 
-    fn apply(&mut self, entries: Vec<Entry>) {
+    /// The next committed entry, unless it has to wait for its apply time.
+    fn next_to_apply(&mut self) -> Option<Entry> {
+        let Some(entry) = self.unapplied.front() else {
+            self.pacer.rest();
+            return None;
+        };
+        if self.pacer.is_waiting() || (is_write(entry) && self.pacer.begin()) {
+            return None;
+        }
+        self.unapplied.pop_front()
+    }
+
+    /// Applies `waited`, which has had its time, and then all entries up to one that must wait.
+    fn apply(&mut self, mut waited: Option<Entry>) {
         let applied = {
             let shared = self.shared.clone();
             let mut view = shared.lock();
-            for entry in &entries {
+            while let Some(entry) = &waited.take().or_else(|| self.next_to_apply()) {
                 if changes_members(entry) {
                     drop(view); // The library may ask for a snapshot.
                     let members = self.apply_change(entry);
@@ -288,11 +320,10 @@ impl Driver {
                 }
                 let replica = &mut view.replica;
                 replica.applied = Id::of(entry);
-                // A new leader's first entry is empty.
-                let compared = if changes_members(entry) || entry.data.is_empty() {
-                    None
-                } else {
+                let compared = if is_write(entry) {
                     replica.state.apply(&postcard::from_bytes(&entry.data).expect("an operation"))
+                } else {
+                    None
                 };
                 self.writes.applied(replica.applied, compared);
             }

@@ -6,11 +6,13 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll};
 
+use bytes::Bytes;
 use protobuf::Message as _;
 use raft::eraftpb::Message;
 use raftperf_wire::peers::split;
 use raftperf_wire::{
-    disk, Change, Members, NodeId, Operation, Raft, Refusal, Role, Status, Written,
+    disk, ApplyTime, Change, Members, NodeId, Operation, Pacer, Raft, ReadMode, Refusal, Role,
+    Status, Written,
 };
 use tokio::net::TcpStream;
 use tokio::sync::{mpsc, oneshot, Semaphore};
@@ -44,6 +46,8 @@ pub struct Node {
     shared: Shared,
     /// One permit for each further write that may be in flight.
     room: Arc<Semaphore>,
+    apply_time: Arc<ApplyTime>,
+    read_mode: ReadMode,
 }
 
 /// A write on its way through the log.
@@ -66,10 +70,12 @@ impl Node {
         let recovered = disk::open::<Files>(common, usize::MAX)?;
         let store = Store::recover(recovered, common.first_members().len(), shared.clone()).await;
         let (events, queue) = mpsc::unbounded_channel();
-        let driver = Driver::new(options, store, shared.clone(), events.clone())?;
+        let apply_time = ApplyTime::new(options.apply_time);
+        let pacer = Pacer::new(apply_time.clone());
+        let driver = Driver::new(options, store, shared.clone(), events.clone(), pacer)?;
         tokio::spawn(driver.run(queue));
         let room = Arc::new(Semaphore::new(options.pending_max as usize));
-        Ok(Arc::new(Self { events, shared, room }))
+        Ok(Arc::new(Self { events, shared, room, apply_time, read_mode: options.read_mode }))
     }
 
     fn send(&self, event: Event) {
@@ -103,20 +109,34 @@ impl Raft for Node {
         self.leads()?;
         let room = self.room.clone().try_acquire_owned().map_err(|_| Refusal::Busy)?;
         let (client, written) = oneshot::channel();
-        let data = postcard::to_stdvec(&operation).expect("an operation encodes");
+        let data = match operation {
+            Operation::Read => Vec::new(),
+            write => postcard::to_stdvec(&write).expect("an operation encodes"),
+        };
         self.send(Event::Write(data.into(), Writer { client, _room: room }));
         Ok(Proposal(written))
     }
 
     async fn confirm(&self) -> Result<(), Refusal> {
-        self.leads()?;
         let (reader, confirmed) = oneshot::channel();
         self.send(Event::Read(reader));
         confirmed.await.map_err(|_| self.leads().err().unwrap_or(Refusal::NotLeader(None)))
     }
 
+    fn reads_use_log(&self) -> bool {
+        self.read_mode == ReadMode::Log
+    }
+
     fn value(&self, key: u64) -> u64 {
         self.shared.lock().replica.state.value(key)
+    }
+
+    fn stored_value(&self, key: u64) -> Option<Bytes> {
+        Some(self.shared.lock().replica.state.stored_value(key))
+    }
+
+    fn apply_time(&self) -> Option<&ApplyTime> {
+        Some(&self.apply_time)
     }
 
     fn applied_writes(&self, stream: u64, from: u64) -> Option<Vec<u64>> {

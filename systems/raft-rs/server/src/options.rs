@@ -4,7 +4,8 @@ use std::time::Duration;
 use clap::builder::BoolishValueParser;
 use clap::ArgAction::Set;
 use clap::{value_parser, Parser};
-use raft::Config;
+use raft::{Config, ReadOnlyOption};
+use raftperf_wire::ReadMode;
 
 /// As in TiKV and in the library's defaults.
 const HEARTBEAT_TICKS: u32 = 2;
@@ -44,6 +45,12 @@ pub struct Options {
     /// Followers learn of a commit only with the next append or heartbeat
     #[arg(long, value_parser = BoolishValueParser::new(), action = Set, default_value = "on")]
     pub skip_commit_broadcast: bool,
+    /// How a read is made linearizable
+    #[arg(long, value_enum, default_value = "read-index")]
+    pub read_mode: ReadMode,
+    /// How long the state machine takes for each write, without using the CPU
+    #[arg(long, value_parser = humantime::parse_duration, default_value = "0s")]
+    pub apply_time: Duration,
     /// Applied entries between two compactions of the log
     #[arg(long, value_parser = value_parser!(u64).range(1..), default_value = "100000")]
     pub snapshot_threshold: u64,
@@ -65,6 +72,9 @@ impl Options {
         if self.heartbeat < Duration::from_millis(2) || self.election_timeout < 2 * self.heartbeat {
             return Err("--heartbeat must be between 2ms and half of --election-timeout".into());
         }
+        if self.read_mode == ReadMode::Lease && !self.check_quorum {
+            return Err("--read-mode lease needs --check-quorum on".into());
+        }
         Ok(Config {
             id: crate::members::raft_id(self.common.member()),
             heartbeat_tick: HEARTBEAT_TICKS as usize,
@@ -76,6 +86,10 @@ impl Options {
             pre_vote: self.pre_vote,
             batch_append: self.batch_append,
             skip_bcast_commit: self.skip_commit_broadcast,
+            read_only_option: match self.read_mode {
+                ReadMode::Lease => ReadOnlyOption::LeaseBased,
+                ReadMode::ReadIndex | ReadMode::Log => ReadOnlyOption::Safe,
+            },
             ..Config::default()
         })
     }

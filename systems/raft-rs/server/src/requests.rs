@@ -2,6 +2,7 @@
 //! The clients that wait for a write or a read, which raft-rs leaves to its user.
 
 use std::collections::VecDeque;
+use std::hash::{BuildHasher, RandomState};
 use std::mem;
 
 use raftperf_wire::{Compared, Refusal, Written};
@@ -50,25 +51,32 @@ impl Writes {
     }
 }
 
-/// The client of a read. Dropping it says that this node does not lead.
+/// The client of a read. Dropping it sends the client to the leader.
 pub type Reader = oneshot::Sender<()>;
 
 /// Reads, in rounds that each share one `ReadIndex`.
-#[derive(Default)]
 pub struct Reads {
     new: Vec<Reader>,
     rounds: VecDeque<Round>,
-    last_round: u64,
+    /// The leader tells rounds apart only by their context, so those of other nodes and of this
+    /// one's earlier processes must differ. The upper half is random.
+    last_context: u128,
 }
 
 struct Round {
-    context: [u8; 8],
+    context: [u8; 16],
+    ticks: usize,
     /// Known once a quorum has confirmed the leader.
     index: Option<u64>,
     readers: Vec<Reader>,
 }
 
 impl Reads {
+    pub fn new() -> Self {
+        let last_context = u128::from(RandomState::new().hash_one(())) << 64;
+        Self { new: Vec::new(), rounds: VecDeque::new(), last_context }
+    }
+
     pub fn add(&mut self, reader: Reader) {
         self.new.push(reader);
     }
@@ -78,16 +86,27 @@ impl Reads {
         if self.new.is_empty() {
             return None;
         }
-        self.last_round += 1;
-        let context = self.last_round.to_le_bytes();
-        self.rounds.push_back(Round { context, index: None, readers: mem::take(&mut self.new) });
+        self.last_context += 1;
+        let (context, readers) = (self.last_context.to_le_bytes(), mem::take(&mut self.new));
+        self.rounds.push_back(Round { context, ticks: 0, index: None, readers });
         Some(context.into())
     }
 
+    /// The index also holds for earlier rounds, whose messages a follower may have lost.
     pub fn confirmed(&mut self, context: &[u8], index: u64) {
-        if let Some(round) = self.rounds.iter_mut().find(|round| round.context == context) {
-            round.index = Some(index);
+        if let Some(last) = self.rounds.iter().position(|round| round.context == context) {
+            let open =
+                self.rounds.range_mut(..=last).rev().take_while(|round| round.index.is_none());
+            open.for_each(|round| round.index = Some(index));
         }
+    }
+
+    /// Refuses the rounds that have seen more than `ticks_max` calls.
+    pub fn tick(&mut self, ticks_max: usize) {
+        self.rounds.retain_mut(|round| {
+            round.ticks += 1;
+            round.ticks <= ticks_max
+        });
     }
 
     pub fn applied(&mut self, applied: u64) {

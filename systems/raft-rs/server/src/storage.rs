@@ -48,6 +48,11 @@ pub fn changes_members(entry: &Entry) -> bool {
     entry.entry_type == EntryType::EntryConfChangeV2
 }
 
+/// A read's entry is empty, and so is a new leader's first.
+pub fn is_write(entry: &Entry) -> bool {
+    !changes_members(entry) && !entry.data.is_empty()
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Files;
 

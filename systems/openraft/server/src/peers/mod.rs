@@ -7,6 +7,7 @@
 mod appended;
 mod link;
 mod network;
+mod reads;
 mod server;
 
 use std::{io, mem};
@@ -20,11 +21,12 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 pub use network::Peers;
+pub use reads::LeaderReads;
 pub use server::serve;
 
 use self::appended::Appended;
 use crate::state_machine::State;
-use crate::types::{TypeConfig, Vote};
+use crate::types::{LogId, TypeConfig, Vote};
 
 #[derive(Serialize, Deserialize)]
 enum Request {
@@ -35,6 +37,15 @@ enum Request {
     TransferLeader(TransferLeaderRequest<TypeConfig>),
     /// Whether the node belongs to a cluster already.
     IsInitialized,
+    /// What a follower must apply before it serves a read.
+    ReadIndex,
+}
+
+/// The two log ids of a leader's `Linearizer`.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub struct ReadIndex {
+    pub noop: LogId,
+    pub committed: Option<LogId>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -44,6 +55,8 @@ enum Reply {
     Snapshot(SnapshotResponse<TypeConfig>),
     TransferLeader(TransferLeaderResponse<TypeConfig>),
     IsInitialized(bool),
+    /// `None` if the node cannot confirm that it leads.
+    ReadIndex(Option<ReadIndex>),
 }
 
 fn push(writer: &mut Writer, message: &impl Serialize) {

@@ -53,7 +53,7 @@ impl Peers {
 
     /// Members are known by the address that clients use, as in upstream's example. One that has
     /// no port stays as it is: connecting to it says what is wrong.
-    fn link(&self, target: NodeId, address: &str) -> Link {
+    pub(super) fn link(&self, target: NodeId, address: &str) -> Link {
         let address = self.options.raft_address(address).unwrap_or_else(|_| address.to_owned());
         Link::new(target, address, self.patience)
     }

@@ -7,12 +7,13 @@
 use std::error::Error;
 
 use futures_util::stream::{FuturesOrdered, StreamExt};
+use openraft::ReadPolicy;
 use raftperf_wire::peers::split;
 use raftperf_wire::MemberId;
 use tokio::net::TcpStream;
 use tokio::task::unconstrained;
 
-use super::{push, receive, Reply, Request};
+use super::{push, receive, ReadIndex, Reply, Request};
 use crate::types::Raft;
 
 /// Requests without a reply above which the connection is not read.
@@ -21,7 +22,12 @@ const OPEN_MAX: usize = 1 << 14;
 type Ended = Box<dyn Error + Send + Sync>;
 
 /// Answers one peer until it closes the connection, or until this node's raft has stopped.
-pub async fn serve(stream: TcpStream, own: MemberId, raft: &Raft) -> Result<(), Ended> {
+pub async fn serve(
+    stream: TcpStream,
+    own: MemberId,
+    raft: &Raft,
+    policy: ReadPolicy,
+) -> Result<(), Ended> {
     let (mut reader, mut writer) = split(stream);
     if receive::<MemberId>(&mut reader).await? != own {
         return Err("the peer wants another member at this address".into());
@@ -38,13 +44,13 @@ pub async fn serve(stream: TcpStream, own: MemberId, raft: &Raft) -> Result<(), 
             flushed = writer.flush(), if !is_flushed => flushed?,
             // Without Tokio's budget each call reaches openraft when it is first polled, in order.
             request = receive(&mut reader), if is_flushed && open.len() < OPEN_MAX => {
-                open.push_back(unconstrained(answer(raft, request?)));
+                open.push_back(unconstrained(answer(raft, &policy, request?)));
             }
         }
     }
 }
 
-async fn answer(raft: &Raft, request: Request) -> Result<Reply, Ended> {
+async fn answer(raft: &Raft, policy: &ReadPolicy, request: Request) -> Result<Reply, Ended> {
     Ok(match request {
         Request::Append(rpc) => Reply::Append(raft.append_entries(rpc).await?.into()),
         Request::Vote(rpc) => Reply::Vote(raft.vote(rpc).await?),
@@ -56,5 +62,12 @@ async fn answer(raft: &Raft, request: Request) -> Result<Reply, Ended> {
             Reply::TransferLeader(raft.handle_transfer_leader(request).await?)
         }
         Request::IsInitialized => Reply::IsInitialized(raft.is_initialized().await?),
+        Request::ReadIndex => {
+            let linearizer = raft.get_read_linearizer(policy.clone()).await;
+            Reply::ReadIndex(linearizer.ok().map(|linearizer| ReadIndex {
+                noop: *linearizer.noop_log_id(),
+                committed: linearizer.committed().copied(),
+            }))
+        }
     })
 }

@@ -2,6 +2,8 @@
 //! Three real nodes over HTTP: upstream's API to the letter, leadership, a follower that comes
 //! back with nothing.
 
+use std::time::{Duration, Instant};
+
 use crate::nodes::{eventually, Cluster};
 use serde_json::{json, Value};
 
@@ -37,7 +39,74 @@ fn speaks_upstreams_json() {
     assert_eq!(metrics["Ok"]["current_leader"], 0);
     assert_eq!(cluster.post(0, "/write", r#"{"Sot":1}"#).0, 400);
     assert_eq!(cluster.get(0, "/write").0, 404);
-    assert_eq!(cluster.post(0, "/write", &set("big", &"x".repeat(3 << 20))).0, 413);
+}
+
+#[test]
+fn takes_values_of_16_mib() {
+    // Without optimisation, such a value occupies a node for seconds.
+    let options = ["--bootstrap", "--election-timeout", "60s", "--heartbeat", "10s"];
+    let cluster = Cluster::start(1, &options);
+    assert_eq!(cluster.leader(), 0);
+    let value = "x".repeat(16 << 20);
+    assert!(cluster.post(0, "/write", &set("big", &value)).1.starts_with(r#"{"Ok""#));
+    assert!(cluster.post(0, "/consistent_read", r#""big""#).1 == format!(r#"{{"Ok":"{value}"}}"#));
+    assert!(cluster.post(0, "/raftperf/append", &value).1.starts_with(r#"{"Ok""#));
+    assert_eq!(cluster.post(0, "/raftperf/append", &"x".repeat((17 << 20) + 1)).0, 413);
+}
+
+#[test]
+fn a_follower_serves_a_read_only_when_it_has_caught_up() {
+    let cluster = Cluster::start(3, &["--bootstrap", "--pin-leader", "on"]);
+    assert_eq!(cluster.leader(), 0);
+    let read = |node| cluster.post(node, "/consistent_read", r#""key""#).1;
+    let delay = |body| cluster.post(1, "/raftperf/delay-apply", body);
+    assert_eq!(delay("3600000000000"), (200, "0".to_owned()));
+    assert!(cluster.post(0, "/write", &set("key", "new")).1.starts_with(r#"{"Ok""#));
+    eventually("node 2 serves it", || read(2) == r#"{"Ok":"new"}"#);
+    assert!(read(1).contains("ForwardToLeader"));
+    eventually("the write waits", || delay("3600000000000").1 == "1");
+    assert_eq!(delay("0"), (200, "1".to_owned()));
+    eventually("node 1 serves it", || read(1) == r#"{"Ok":"new"}"#);
+    for wrong in ["", "-1", "1.5", "5ms", "18446744073709551616"] {
+        assert_eq!(delay(wrong).0, 400, "{wrong}");
+    }
+}
+
+#[test]
+fn only_a_lease_serves_reads_without_a_quorum() {
+    for (mode, is_served) in [("lease", true), ("read-index", false)] {
+        let options = ["--bootstrap", "--election-timeout", "5s", "--read-mode", mode];
+        let mut cluster = Cluster::start(2, &options);
+        assert_eq!(cluster.leader(), 0);
+        let read = |cluster: &Cluster, node| cluster.post(node, "/consistent_read", r#""""#).1;
+        eventually("the follower serves it", || read(&cluster, 1) == r#"{"Ok":""}"#);
+        cluster.kill(1);
+        assert_eq!(read(&cluster, 0) == r#"{"Ok":""}"#, is_served, "{mode}");
+        eventually("the lease is over", || read(&cluster, 0).starts_with(r#"{"Err""#));
+    }
+}
+
+#[test]
+fn a_read_in_the_log_is_an_entry_but_no_write() {
+    let cluster = Cluster::start(2, &["--bootstrap", "--pin-leader", "on", "--read-mode", "log"]);
+    assert_eq!(cluster.leader(), 0);
+    let index = cluster.status(0)["applied_index"].as_u64().unwrap();
+    cluster.post(0, "/raftperf/delay-apply", "3600000000000");
+    assert_eq!(cluster.post(0, "/consistent_read", r#""""#).1, r#"{"Ok":""}"#);
+    assert!(cluster.post(1, "/consistent_read", r#""""#).1.contains("ForwardToLeader"));
+    let status = cluster.status(0);
+    assert_eq!(status["applied_index"], index + 1);
+    assert_eq!(status["operation_count"], 0);
+}
+
+#[test]
+fn a_write_takes_the_apply_time_which_is_no_delay() {
+    let cluster = Cluster::start(1, &["--bootstrap", "--apply-time", "200ms"]);
+    assert_eq!(cluster.leader(), 0);
+    let start = Instant::now();
+    assert!(cluster.post(0, "/write", &set("a", "b")).1.starts_with(r#"{"Ok""#));
+    assert!(start.elapsed() >= Duration::from_millis(200));
+    assert_eq!(cluster.post(0, "/raftperf/delay-apply", "0"), (200, "0".to_owned()));
 }
 
 /// As upstream's own walk-through does it.
@@ -100,7 +169,7 @@ fn pinned_leadership_stays_where_it_was() {
     assert_eq!(cluster.post(1, "/raftperf/transfer-leader", r#"{"node":2}"#).0, 503);
     assert_eq!(cluster.post(0, "/raftperf/transfer-leader", r#"{"node":9}"#).0, 503);
     cluster.kill(0);
-    std::thread::sleep(std::time::Duration::from_millis(1500));
+    std::thread::sleep(Duration::from_millis(1500));
     for node in [1, 2] {
         assert_eq!(cluster.status(node)["role"], "follower");
         assert_eq!(cluster.status(node)["term"], term);
