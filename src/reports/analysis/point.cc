@@ -40,6 +40,8 @@ Point point_of(const SweepRow& row) {
               .own_share_p50 = own_share(row.service_p50_ns, row.p50_ns),
               .own_share_p99 = own_share(row.service_p99_ns, row.p99_ns),
               .runs = 1,
+              .reads_p50_ns = row.reads_p50_ns,
+              .writes_p50_ns = row.writes_p50_ns,
               .judged = row.rig != RigStatus::kNone};
   std::ranges::transform(kCostMetrics, point.costs.begin(),
                          [&](const CostMetric& figure) { return figure.of(row); });
@@ -110,7 +112,9 @@ Point join(const std::vector<Point>& runs) {
               .lag_p99_ns = median_of(runs, &Point::lag_p99_ns),
               .own_share_p50 = median_of(runs, &Point::own_share_p50),
               .own_share_p99 = median_of(runs, &Point::own_share_p99),
-              .runs = runs.size()};
+              .runs = runs.size(),
+              .reads_p50_ns = median_of(runs, &Point::reads_p50_ns),
+              .writes_p50_ns = median_of(runs, &Point::writes_p50_ns)};
   for (std::size_t i = 0; i < point.costs.size(); ++i) {
     point.costs[i] =
         median_where_known<double>(runs, [i](const Point& run) { return run.costs[i]; });

@@ -90,6 +90,26 @@ class SystemTable {
   Table table_;
 };
 
+/// The p50 at the common rate. That of a mixed load would be whichever kind is more frequent.
+void add_common_medians(const Answer& answer, SystemTable& systems) {
+  using analysis::Point;
+  const auto add = [&systems](const std::string& title, std::optional<std::int64_t> Point::*p50) {
+    systems.add({{title}}, [p50](const SystemAnswer& each) {
+      return latency_text(each.common ? (*each.common).*p50 : std::nullopt);
+    });
+  };
+  const std::string at = " at " + offered_text(answer.common_per_s.value_or(0));
+  const bool is_mixed = std::ranges::any_of(answer.systems, [](const SystemAnswer& each) {
+    return each.common && each.common->reads_p50_ns && each.common->writes_p50_ns;
+  });
+  if (is_mixed) {
+    add("read p50" + at, &Point::reads_p50_ns);
+    add("write p50", &Point::writes_p50_ns);
+  } else {
+    add("p50" + at, &Point::p50_ns);
+  }
+}
+
 }  // namespace
 
 Table summary_table(const Answer& answer) {
@@ -114,9 +134,7 @@ Table summary_table(const Answer& answer) {
         [&](const auto& each) { return relative_text(each, answer, is_quick); });
   }
   if (answer.common_per_s) {
-    systems.add({{"p50 at " + offered_text(*answer.common_per_s)}}, [](const auto& each) {
-      return latency_text(each.common ? each.common->p50_ns : std::nullopt);
-    });
+    add_common_medians(answer, systems);
   }
   if (!is_quick) {
     systems.add({{carried_title(answer)}}, carried_cell);

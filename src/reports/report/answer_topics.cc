@@ -209,6 +209,15 @@ std::string protocol_note(const Answer& answer) {
   return labels.empty() || answer.pairs.empty() ? "" : "own client protocol: " + listed(labels);
 }
 
+std::string read_mode_note(const Answer& answer) {
+  const auto mode_of = [](const SystemAnswer& system) { return system.row.read_mode; };
+  const std::string first = mode_of(answer.systems.front());
+  const bool is_common = std::ranges::all_of(
+      answer.systems, [&](const SystemAnswer& each) { return mode_of(each) == first; });
+  const std::string text = is_common ? first : each_text(answer, mode_of);
+  return text.empty() ? "" : "read mode: " + text;
+}
+
 /// The commonest number of clients behind the throughputs, and the systems that had another.
 std::string clients_note(const Answer& answer) {
   const auto clients_of = [](const SystemAnswer& system) {
@@ -251,6 +260,7 @@ Blocks configuration_line(const Answer& answer) {
                  [](const SystemAnswer& system) { return rtt_of(system.conditions); }),
       alike_note(answer, "sync_time", "emulated sync time",
                  [](const SystemAnswer& system) { return sync_time_of(system.conditions); }),
+      read_mode_note(answer),
       clients_note(answer),
       protocol_note(answer),
       version_note(answer)};

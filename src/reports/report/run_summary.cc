@@ -374,6 +374,11 @@ Blocks workload(const RunRecord& record) {
   return field("workload", parts);
 }
 
+/// The user may not have named the profile or the read mode, and both decide the result.
+bool shows_workload(const RunRecord& record) {
+  return record.profile == "kv" || (record.workload && !record.workload->read_mode.empty());
+}
+
 Blocks sync_time(const RunRecord& record) {
   if (!record.sync_time) {
     return {};
@@ -490,7 +495,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
            flamegraph_lines(record)},
       {"Set-up", "workload",
        cluster(record) + deciding_settings(record) + network(record) + sync_time(record) +
-           details(workload(record) + model_blocks(record))},
+           details_unless(shows_workload(record), workload(record) + model_blocks(record))},
       {"Safety", "safety", safety(record) + history(record)},
       {"Measurement", "measured",
        details_unless(record.rig.status != RigStatus::kValid && !is_in_headline,

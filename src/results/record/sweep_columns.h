@@ -219,6 +219,7 @@ inline constexpr std::array kColumns{
     Column{"drift_check", &SweepRow::drift_check},
     Column{"exposed_s", &SweepRow::exposed_s},
     Column{"not_checked", &SweepRow::not_checked, "/safety/not_checked"},
+    Column{"read_mode", &SweepRow::read_mode, "/workload/read_mode"},
     // New columns go here.
     Column{"busy_cores", &SweepRow::busy_cores},
     Column{"sliced_per_s", &SweepRow::sliced_per_s},

@@ -37,6 +37,8 @@ struct Point {
   std::optional<double> own_share_p50;
   std::optional<double> own_share_p99;
   std::size_t runs = 0;
+  std::optional<std::int64_t> reads_p50_ns{};  ///< Only with reads in the load, as the next.
+  std::optional<std::int64_t> writes_p50_ns{};
   std::size_t suspect = 0;         ///< Runs whose measurement is SUSPECT.
   std::set<std::string> doubts{};  ///< Why, in words.
   bool judged = false;             ///< Somebody judged a measurement.

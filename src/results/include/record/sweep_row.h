@@ -169,6 +169,7 @@ struct SweepRow : Conditions {
   record::PartLatencies target_p99_of{};
   std::string watch_stalled;  ///< `record::WatchStallRecord::during` of the longest stall.
   std::optional<std::uint64_t> state_bytes;
+  std::string read_mode;
   // As `record::KubernetesRecord`.
   std::optional<std::uint64_t> kubernetes_nodes;
   std::optional<double> per_node_per_s;
