@@ -31,6 +31,8 @@ final class EchoService implements ClusteredService {
   /** A new leader connects to its clients only when it has something to send. */
   static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long LONG_SNAPSHOT_MS = 50;
+
   private final ReplicaState state;
   private final StatusBoard board;
   private final ApplyDelay delay;
@@ -193,13 +195,25 @@ final class EchoService implements ClusteredService {
   public void onTakeSnapshot(ExclusivePublication snapshot) {
     messagesSinceSnapshot = 0;
     board.publishSnapshot(state);
-    System.err.println("{\"event\":\"snapshot\",\"unix_ms\":" + System.currentTimeMillis() + "}");
+    final long startMs = System.currentTimeMillis();
     // Aeron requires the snapshot to be written in this call, so nothing is applied meanwhile.
     try (SnapshotOutput out = new SnapshotOutput(snapshot, cluster.idleStrategy())) {
       state.save(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    System.err.println(snapshotEvent(startMs, System.currentTimeMillis()));
+  }
+
+  /**
+   * A long snapshot is logged with its end and duration. A short one is logged with its start only,
+   * because the rest of Aeron's work then decides how long the cluster stops.
+   */
+  static String snapshotEvent(long startMs, long endMs) {
+    final long tookMs = endMs - startMs;
+    final String time =
+        tookMs < LONG_SNAPSHOT_MS ? "" + startMs : endMs + ",\"took\":\"" + tookMs + "ms\"";
+    return "{\"event\":\"snapshot\",\"unix_ms\":" + time + "}";
   }
 
   @Override

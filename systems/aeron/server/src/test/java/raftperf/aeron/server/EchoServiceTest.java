@@ -105,6 +105,15 @@ class EchoServiceTest {
   }
 
   @Test
+  void onlyALongSnapshotIsLoggedWithItsDuration() {
+    assertEquals(
+        "{\"event\":\"snapshot\",\"unix_ms\":1000}", EchoService.snapshotEvent(1000, 1002));
+    assertEquals(
+        "{\"event\":\"snapshot\",\"unix_ms\":1300,\"took\":\"300ms\"}",
+        EchoService.snapshotEvent(1000, 1300));
+  }
+
+  @Test
   void slowClientGetsEveryReply() {
     final Session slow = new Session(Publication.BACK_PRESSURED, 100_000);
     receive(slow);
