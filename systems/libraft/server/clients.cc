@@ -5,7 +5,6 @@
 #include <sys/resource.h>
 
 #include <algorithm>
-#include <cstring>
 #include <utility>
 
 #include "base/check.h"
@@ -15,6 +14,8 @@ namespace raftperf::libraft {
 namespace {
 
 constexpr std::size_t kKeptCapacityMax = 1U << 20U;
+// A longer rest stays in its connection, so that a large frame is not copied again at each read.
+constexpr std::size_t kCopiedRestMax = 64U << 10U;
 constexpr std::size_t kHttpRequestMax = 8192;
 
 Connection& connection_of(void* data) noexcept { return *static_cast<Connection*>(data); }
@@ -45,10 +46,8 @@ void Connection::start_reading() {
         Connection& self = connection_of(handle->data);
         const std::span<std::byte> room = self.owner_.read_buffer();
         // What is left of an unfinished frame goes in front of what comes.
-        if (!self.rest_.empty()) {
-          std::memcpy(room.data(), self.rest_.data(), self.rest_.size());
-        }
-        const std::span<std::byte> free = room.subspan(self.rest_.size());
+        std::copy_n(self.rest_.begin(), self.copied_rest(), room.begin());
+        const std::span<std::byte> free = room.subspan(self.copied_rest());
         *buffer =
             uv_buf_init(reinterpret_cast<char*>(free.data()), static_cast<unsigned>(free.size()));
       },
@@ -71,10 +70,23 @@ void Connection::received(ssize_t length, const uv_buf_t* buffer) {
   if (finishing_) {
     return;
   }
-  const auto* begin = reinterpret_cast<const std::byte*>(buffer->base) - rest_.size();
-  const std::span<const std::byte> bytes(begin, rest_.size() + static_cast<std::size_t>(length));
+  const auto* begin = reinterpret_cast<const std::byte*>(buffer->base) - copied_rest();
+  const std::span<const std::byte> bytes(begin, copied_rest() + static_cast<std::size_t>(length));
+  if (copied_rest() < rest_.size()) {
+    rest_.insert(rest_.end(), bytes.begin(), bytes.end());
+    return consume_rest();
+  }
   const std::size_t used = consume(bytes);
   rest_.assign(bytes.begin() + static_cast<std::ptrdiff_t>(used), bytes.end());
+}
+
+std::size_t Connection::copied_rest() const noexcept {
+  return rest_.size() <= kCopiedRestMax ? rest_.size() : 0;
+}
+
+void Connection::consume_rest() {
+  const std::size_t used = consume(rest_);
+  rest_.erase(rest_.begin(), rest_.begin() + static_cast<std::ptrdiff_t>(used));
 }
 
 std::size_t Connection::serve_metrics(std::string_view request) {
@@ -136,6 +148,14 @@ std::vector<std::byte>& Connection::reply() {
   return out_;
 }
 
+void Connection::reply_with_value(std::uint64_t correlation_id, wire::SharedBytes value) {
+  if (values_.empty() && out_.size() <= output_max_) {
+    return wire::append_stored_value(reply(), correlation_id, value.view());
+  }
+  mark();
+  values_.push(correlation_id, std::move(value));
+}
+
 void Connection::mark() {
   if (!marked_ && !closing_) {
     marked_ = true;
@@ -184,7 +204,23 @@ void Connection::flush() {
   settle();
 }
 
+void Connection::send_early() {
+  if (!send()) {
+    doom();
+  }
+}
+
 bool Connection::send() {
+  do {
+    values_.move_to(out_, output_max_);
+    if (!send_output()) {
+      return false;
+    }
+  } while (!values_.empty() && writing_.empty());
+  return true;
+}
+
+bool Connection::send_output() {
   if (out_.empty() || !writing_.empty()) {
     return true;  // libuv is still writing; its callback comes back here.
   }
@@ -238,8 +274,7 @@ void Connection::settle() {
 
 void Connection::resume() {
   paused_ = false;
-  const std::size_t used = consume(rest_);
-  rest_.erase(rest_.begin(), rest_.begin() + static_cast<std::ptrdiff_t>(used));
+  consume_rest();
   if (!paused_ && !doomed_ && !closing_) {
     start_reading();
   }
@@ -247,7 +282,7 @@ void Connection::resume() {
 
 namespace {
 
-constexpr std::size_t kReadBufferSize = wire::kFrameSizeMax + (256U << 10U);
+constexpr std::size_t kReadBufferSize = 1280U << 10U;
 constexpr std::size_t kDescriptorsForRaft = 64;
 constexpr std::size_t kConnectionsMin = 4;
 constexpr std::size_t kConnectionsMax = 65536;
@@ -342,6 +377,14 @@ void Clients::flush() {
       }
     }
     flushing_.clear();
+  }
+}
+
+void Clients::send_early() {
+  for (const ConnectionId id : dirty_) {  // They are marked, so none is added meanwhile.
+    if (Connection* connection = find(id); connection != nullptr) {
+      connection->send_early();
+    }
   }
 }
 

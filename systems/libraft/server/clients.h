@@ -17,6 +17,7 @@
 #include "systems/libraft/server/proposals.h"
 #include "wire/cpp/frame.h"
 #include "wire/cpp/server_session.h"
+#include "wire/cpp/waiting_values.h"
 
 namespace raftperf::libraft {
 
@@ -59,6 +60,9 @@ class Connection {
   /// The buffer for replies; they leave at the end of the turn.
   std::vector<std::byte>& reply();
 
+  /// Answers a get_value. The value is copied once the output has room for it.
+  void reply_with_value(std::uint64_t correlation_id, wire::SharedBytes value);
+
   /// A request of this connection will be answered later.
   void expect_answer() noexcept { ++outstanding_; }
   /// And now it has been, into `reply()`, or never will be.
@@ -76,9 +80,14 @@ class Connection {
   /// Sends what this turn has written. At the end of the turn only.
   void flush();
 
+  /// Sends what the socket takes, and handles no request, so it may be called within the turn.
+  void send_early();
+
   [[nodiscard]] ConnectionId id() const noexcept { return id_; }
   [[nodiscard]] bool is_closing() const noexcept { return closing_; }
-  [[nodiscard]] std::size_t unsent() const noexcept { return out_.size() + writing_.size(); }
+  [[nodiscard]] std::size_t unsent() const noexcept {
+    return out_.size() + writing_.size() + values_.size() * wire::kHeaderSize;
+  }
   [[nodiscard]] uv_stream_t* stream() noexcept { return reinterpret_cast<uv_stream_t*>(&handle_); }
 
  private:
@@ -89,7 +98,11 @@ class Connection {
   std::size_t consume(std::span<const std::byte> bytes);
   std::size_t serve_metrics(std::string_view request);
   void resume();
+  void consume_rest();
+  /// How much of `rest_` is copied in front of what is read next: all of it, or nothing.
+  [[nodiscard]] std::size_t copied_rest() const noexcept;
   bool send();
+  bool send_output();
   void settle();
 
   ConnectionId id_;
@@ -103,6 +116,7 @@ class Connection {
   std::vector<std::byte> rest_;     ///< Read, and not consumed yet.
   std::vector<std::byte> out_;      ///< Not given to the kernel yet.
   std::vector<std::byte> writing_;  ///< Being written by libuv; not to be touched.
+  wire::WaitingValues values_;
   std::size_t outstanding_ = 0;
   bool marked_ = false;
   bool paused_ = false;  ///< Not read, until the output is sent.
@@ -142,6 +156,8 @@ class Clients final : private Connection::Owner {
 
   /// Sends what was written in this turn. At the end of the turn.
   void flush();
+  /// As `Connection::send_early`, for all.
+  void send_early();
   [[nodiscard]] bool are_flushed() const noexcept { return dirty_.empty(); }
 
   void stop_accepting();

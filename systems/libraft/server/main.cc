@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "base/check.h"
 #include "base/result.h"
@@ -31,7 +32,7 @@ constexpr std::uint64_t kLingerMs = 300;
 
 Connection::Settings connection_settings(const Options& options) {
   Connection::Settings settings;
-  settings.identity.version = wire::kMembersVersion;
+  settings.identity.version = wire::kStoreVersion;
   settings.identity.node = options.node;
   settings.identity.run_token = options.run_token;
   settings.output_max = options.output_max;
@@ -239,6 +240,12 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
       case wire::Kind::kChangeMembers:
         change_members(from, request);
         return;
+      case wire::Kind::kDelayApply:
+        wire::append_value(from.reply(), wire::reply_to(request),
+                           node_.apply_delay().set(request.body));
+        return;
+      case wire::Kind::kPut:
+      case wire::Kind::kGetValue:
       case wire::Kind::kAppend:
       case wire::Kind::kCompareAndSet:
       case wire::Kind::kGet:
@@ -326,6 +333,12 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
     }
   }
 
+  void stored_value(const Ticket& ticket, wire::SharedBytes value) override {
+    if (Connection* connection = answer_to(ticket); connection != nullptr) {
+      connection->reply_with_value(ticket.to.correlation_id, std::move(value));
+    }
+  }
+
   void mismatch(const Ticket& ticket, std::uint64_t value) override {
     if (Connection* connection = answer_to(ticket); connection != nullptr) {
       wire::append_mismatch(connection->reply(), ticket.to, value);
@@ -361,6 +374,8 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
   void applied(const Applied& applied, std::uint64_t log_index) override {
     proposals_.applied(applied, log_index, node_.state());
   }
+
+  void apply_will_block() override { clients_.send_early(); }
 
   void leadership_lost() override {
     if (const std::size_t count = proposals_.proposed(); count > 0) {

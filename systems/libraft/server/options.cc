@@ -14,6 +14,7 @@
 #include "base/units.h"
 #include "net/socket.h"
 #include "systems/common/command_line.h"
+#include "wire/cpp/apply_delay.h"
 
 namespace raftperf::libraft {
 namespace {
@@ -32,6 +33,8 @@ struct Raw {
   std::string heartbeat = "100ms";
   std::string connect_retry = "100ms";
   std::string drain_timeout = "2s";
+  std::string apply_time = "0s";
+  std::string read_mode = "log";
   std::string segment_size = "16MiB";
   std::string output_max = "1MiB";
 };
@@ -63,6 +66,9 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
       .in_range(1, 1 << 20);
   app.add_option("--output-max", raw.output_max,
                  "unsent reply bytes above which a client is not read (1MiB)");
+  app.add_option("--read-mode", raw.read_mode, "log: the library has no other linearizable read")
+      .one_of({"log"});
+  app.add_option("--apply-time", raw.apply_time, "time that applying each write takes (0s)");
   app.add_option("--drain-timeout", raw.drain_timeout, "2s for the open requests at SIGTERM");
   app.add_option("--run-token", options.run_token, "sent to every client (0)");
   app.add_option("--incarnation", options.incarnation, "names this process in the log (random)");
@@ -170,6 +176,7 @@ Result<void> judge(const Raw& raw, Options& options) {
   TRY(read_listen(raw, options));
   TRY(read_durations(raw, options));
   TRY(read_sizes(raw, options));
+  TRY_ASSIGN(options.apply_time, wire::parse_apply_time(raw.apply_time));
   options.pre_vote = raw.pre_vote == "on";
   if (options.incarnation == 0) {
     options.incarnation = random_incarnation();

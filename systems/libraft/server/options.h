@@ -29,6 +29,7 @@ struct Options {
   std::chrono::milliseconds heartbeat{100};
   std::chrono::milliseconds connect_retry{100};
   std::chrono::milliseconds drain_timeout{2000};
+  std::chrono::nanoseconds apply_time{0};
   unsigned snapshot_threshold = 100000;
   unsigned snapshot_trailing = 8192;
   std::size_t segment_size = 16U << 20U;  ///< Bytes of a log file.

@@ -48,6 +48,13 @@ TEST(Options, DefaultsAreLoopbackAndTheDocumentedNumbers) {
   EXPECT_NE(options.incarnation, parse({}).options->incarnation);
 }
 
+TEST(Options, TakeAnApplyTimeAndOnlyReadsThroughTheLog) {
+  EXPECT_EQ(parse({"--apply-time", "100us", "--read-mode", "log"}).options->apply_time.count(),
+            100'000);
+  EXPECT_NE(complaint({"--apply-time", "2s"}).find("--apply-time"), std::string::npos);
+  EXPECT_NE(complaint({"--read-mode", "lease"}).find("--read-mode"), std::string::npos);
+}
+
 TEST(Options, AreRead) {
   const CommandLine read = parse({"--listen",
                                   "[::1]:9300",

@@ -120,6 +120,45 @@ TEST(LibraftProcess, ASingleNodeWithAnOpenLogFileStopsCleanly) {
   }
 }
 
+TEST(LibraftProcess, TheLargestValueSurvivesASnapshotAndIsReadManyTimesAtOnce) {
+  TestCluster cluster("libraft", 1, {"--snapshot-threshold", "2", "--snapshot-trailing", "1"});
+  cluster.wait_for_leader();
+  const std::vector<std::byte> value(wire::kValueSizeMax, std::byte{'v'});
+  ASSERT_EQ(cluster.connect(0).put(0, value, kAnswer).value().status, wire::Status::kOk);
+  ASSERT_TRUE(eventually([&] {
+    EXPECT_TRUE(cluster.connect(0).append(std::span(value).first(1), kAnswer).ok());
+    return cluster.errors(0).find(R"("keys":1)") != std::string::npos;
+  }));
+  cluster.process(0).send_signal(SIGTERM);
+  ASSERT_EQ(cluster.process(0).wait_for_exit(), 0) << cluster.errors(0);
+  cluster.start(0);
+  cluster.wait_for_leader();
+  constexpr std::uint64_t kReads = 4;
+  PipelinedClient client(cluster.client_endpoint(0));
+  for (std::uint64_t id = 0; id < kReads; ++id) {
+    client.add(wire::Kind::kGetValue, id, std::vector<std::byte>(wire::kKeySize));
+  }
+  ASSERT_TRUE(client.send());
+  for (std::uint64_t id = 0; id < kReads; ++id) {
+    const auto reply = client.receive();
+    ASSERT_TRUE(reply);
+    EXPECT_TRUE(reply->body == value) << id;
+  }
+}
+
+TEST(LibraftProcess, OnlyWritesTakeTheApplyTimeAndTheDelay) {
+  using std::chrono::milliseconds;
+  TestCluster cluster("libraft", 1, {"--apply-time", "10ms"});
+  cluster.wait_for_leader();
+  auto client = cluster.connect(0);
+  EXPECT_EQ(client.delay_apply(milliseconds{20}, kAnswer).value().value, 0U);
+  const auto sent = std::chrono::steady_clock::now();
+  ASSERT_TRUE(client.put(1, std::vector<std::byte>(3), kAnswer).ok());
+  EXPECT_GE(std::chrono::steady_clock::now() - sent, milliseconds{29});
+  EXPECT_EQ(client.get_value(1, kAnswer).value().page.size(), 3U);
+  EXPECT_EQ(client.delay_apply({}, kAnswer).value().value, 1U);
+}
+
 TEST(LibraftProcess, RefusesWhatIsTakenOrWrongInOneLine) {
   TestCluster cluster("libraft");
   const auto free = free_ports(4);

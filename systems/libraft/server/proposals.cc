@@ -25,13 +25,14 @@ bool Proposals::is_full(std::size_t body_length) const noexcept {
 
 bool Proposals::take(const wire::Frame& request, ConnectionId from) {
   Ticket ticket{.connection = from, .to = wire::reply_to(request)};
-  if (request.kind == wire::Kind::kGet) {
+  if (request.kind == wire::Kind::kGet || request.kind == wire::Kind::kGetValue) {
     ticket.key = wire::load<std::uint64_t>(request.body.data());
     reads_.push_back(ticket);
     return true;
   }
-  const EntryKind kind =
-      request.kind == wire::Kind::kAppend ? EntryKind::kAppend : EntryKind::kCompareAndSet;
+  const EntryKind kind = request.kind == wire::Kind::kAppend ? EntryKind::kAppend
+                         : request.kind == wire::Kind::kPut  ? EntryKind::kPut
+                                                             : EntryKind::kCompareAndSet;
   if (!add_entry(kind, request.body, next_sequence_ + batch_.size())) {
     return false;
   }
@@ -119,7 +120,11 @@ void Proposals::applied(const Applied& applied, std::uint64_t log_index,
     const std::uint64_t end = std::min(sequence + applied.value, next_sequence_);
     while (first_sequence_ < end) {
       const Ticket ticket = pop();
-      answers_.value(ticket, state.get(ticket.key));
+      if (ticket.to.kind == wire::Kind::kGetValue) {
+        answers_.stored_value(ticket, state.get_value(ticket.key));
+      } else {
+        answers_.value(ticket, state.get(ticket.key));
+      }
     }
     return;
   }
@@ -127,7 +132,7 @@ void Proposals::applied(const Applied& applied, std::uint64_t log_index,
   if (!applied.matched) {
     answers_.mismatch(ticket, applied.value);
   } else {
-    answers_.value(ticket, applied.kind == EntryKind::kAppend ? log_index : applied.value);
+    answers_.value(ticket, applied.kind == EntryKind::kCompareAndSet ? applied.value : log_index);
   }
 }
 

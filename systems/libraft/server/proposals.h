@@ -27,7 +27,7 @@ struct ConnectionId {
 struct Ticket {
   ConnectionId connection;
   wire::ReplyTo to;
-  std::uint64_t key = 0;          ///< get only.
+  std::uint64_t key = 0;          ///< get and get_value only.
   std::uint32_t entry_bytes = 0;  ///< What it holds in memory until it is applied.
 };
 
@@ -36,6 +36,7 @@ class Answers {
  public:
   virtual ~Answers() = default;
   virtual void value(const Ticket& ticket, std::uint64_t value) = 0;
+  virtual void stored_value(const Ticket& ticket, wire::SharedBytes value) = 0;
   virtual void mismatch(const Ticket& ticket, std::uint64_t value) = 0;
   virtual void not_leader(const Ticket& ticket) = 0;
   virtual void failed(const Ticket& ticket, std::string_view text) = 0;
@@ -86,7 +87,7 @@ class Proposals {
   /// Whether a request with this body must be refused as busy.
   [[nodiscard]] bool is_full(std::size_t body_length) const noexcept;
 
-  /// Takes an append, a compare_and_set or a get into the batch. False: out of memory,
+  /// Takes a write or a read into the batch. False: out of memory,
   /// and nothing was taken. REQUIRES: !is_full.
   [[nodiscard]] bool take(const wire::Frame& request, ConnectionId from);
 

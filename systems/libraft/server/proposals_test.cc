@@ -41,6 +41,9 @@ class FakeAnswers final : public Answers {
   void value(const Ticket& ticket, std::uint64_t value) override {
     say(ticket, "value " + std::to_string(value));
   }
+  void stored_value(const Ticket& ticket, wire::SharedBytes value) override {
+    say(ticket, std::to_string(value.size()) + " bytes");
+  }
   void mismatch(const Ticket& ticket, std::uint64_t value) override {
     say(ticket, "mismatch " + std::to_string(value));
   }
@@ -95,6 +98,20 @@ class ProposalsTest : public ::testing::Test {
   Proposals proposals{small(), {.server = 1, .incarnation = 99}, answers};
   std::uint64_t log_index = 100;
 };
+
+TEST_F(ProposalsTest, APutGetsItsIndexAndReadsOfBothKindsShareAnEntry) {
+  take(wire::Kind::kPut, 1, Bytes(wire::kKeySize + 3));
+  take(wire::Kind::kGetValue, 2, Bytes(wire::kKeySize));
+  take(wire::Kind::kGetValue, 3, Bytes(wire::kKeySize, std::byte{1}));
+  get(4, 0);
+  proposals.flush(log);
+  ASSERT_EQ(log.waiting.size(), 2U);
+  EXPECT_TRUE(is_write(log.waiting[0]));
+  EXPECT_FALSE(is_write(log.waiting[1]));
+  apply(2);
+  EXPECT_EQ(answers.said, (std::map<std::uint64_t, std::string>{
+                              {1, "value 101"}, {2, "3 bytes"}, {3, "0 bytes"}, {4, "value 0"}}));
+}
 
 TEST_F(ProposalsTest, ATurnIsOneCallAndEachRequestGetsItsOwnAnswerOnce) {
   append(1);

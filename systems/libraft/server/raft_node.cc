@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstring>
 #include <limits>
+#include <thread>
 #include <utility>
 
 #include "base/check.h"
@@ -50,14 +51,19 @@ RaftNode::RaftNode(uv_loop_t* loop, const Options& options, const Events& events
         node->events_.emit("peer_connection", {{"peer", node_of(peer)}, {"no_delay", no_delay}});
       },
       this);
-  fsm_.version = 1;
+  fsm_.version = 3;
   fsm_.data = this;
   fsm_.apply = [](raft_fsm* fsm, const raft_buffer* entry, void** result) {
     *result = nullptr;
     return static_cast<RaftNode*>(fsm->data)->apply_entry(*entry);
   };
-  fsm_.snapshot = [](raft_fsm* fsm, raft_buffer** buffers, unsigned* count) {
-    return static_cast<RaftNode*>(fsm->data)->take_snapshot(buffers, count);
+  fsm_.snapshot = [](raft_fsm* fsm, raft_buffer** /*buffers*/, unsigned* /*count*/) {
+    static_cast<RaftNode*>(fsm->data)->take_snapshot();
+    return 0;
+  };
+  // Without a snapshot_finalize, the library frees the buffers.
+  fsm_.snapshot_async = [](raft_fsm* fsm, raft_buffer** buffers, unsigned* count) {
+    return static_cast<RaftNode*>(fsm->data)->write_snapshot(buffers, count);
   };
   fsm_.restore = [](raft_fsm* fsm, raft_buffer* buffer) {
     return static_cast<RaftNode*>(fsm->data)->restore_snapshot(*buffer);
@@ -98,6 +104,10 @@ Result<void> RaftNode::open(const DataDirectory& directory) {
     return Error{fmt::format("--dir: {}: {}", directory.path(), io_.get()->errmsg)};
   }
   io_open_ = true;
+  // 0.15 provides async_work, but declares a version without it, which raft_init would refuse.
+  if (io_.get()->version < 2) {
+    io_.get()->version = 2;
+  }
   raft_uv_set_segment_size(io_.get(), options_.segment_size);
   raft_uv_set_connect_retry_delay(io_.get(), static_cast<unsigned>(options_.connect_retry.count()));
   count_syncs();
@@ -354,7 +364,14 @@ wire::NodeStatus RaftNode::status() const noexcept {
 }
 
 int RaftNode::apply_entry(const raft_buffer& entry) {
-  const auto applied = state_.apply({static_cast<const std::byte*>(entry.base), entry.len});
+  const std::span bytes(static_cast<const std::byte*>(entry.base), entry.len);
+  if (is_write(bytes)) {
+    apply_delay_.wait([this](std::chrono::nanoseconds time) {
+      owner_.apply_will_block();
+      std::this_thread::sleep_for(time);
+    });
+  }
+  const auto applied = state_.apply(bytes);
   if (!applied) [[unlikely]] {
     fail(fmt::format("the log entry at {} is none of this server's", raft_.last_applied + 1));
     return RAFT_MALFORMED;
@@ -363,8 +380,9 @@ int RaftNode::apply_entry(const raft_buffer& entry) {
   return 0;
 }
 
-int RaftNode::take_snapshot(raft_buffer** buffers, unsigned* count) {
-  const std::size_t size = state_.snapshot_size();
+int RaftNode::write_snapshot(raft_buffer** buffers, unsigned* count) {
+  const wire::State::Snapshot snapshot = std::exchange(snapshot_, {});
+  const std::size_t size = snapshot.size();
   auto* buffer = static_cast<raft_buffer*>(raft_malloc(sizeof(raft_buffer)));
   void* memory = raft_malloc(size);
   if (buffer == nullptr || memory == nullptr) {
@@ -373,19 +391,23 @@ int RaftNode::take_snapshot(raft_buffer** buffers, unsigned* count) {
     return RAFT_NOMEM;
   }
   *buffer = {.base = memory, .len = size};
-  state_.write_snapshot({static_cast<std::byte*>(memory), size});
+  snapshot.write({static_cast<std::byte*>(memory), size});
   *buffers = buffer;
   *count = 1;
+  return 0;
+}
+
+void RaftNode::take_snapshot() {
+  snapshot_ = state_.snapshot();
   ++snapshots_;
   // Each line dates a stall, but a tiny threshold must not flood the log.
   if (const std::uint64_t now = uv_now(loop_); now - snapshot_said_ms_ >= kSnapshotLineEveryMs) {
     snapshot_said_ms_ = now;
     events_.emit("snapshot", {{"log_index", raft_.last_applied},
-                              {"bytes", size},
-                              {"keys", state_.key_count()},
+                              {"bytes", snapshot_.size()},
+                              {"keys", state_.key_count() + state_.stored_key_count()},
                               {"taken", snapshots_}});
   }
-  return 0;
 }
 
 int RaftNode::restore_snapshot(raft_buffer& buffer) {

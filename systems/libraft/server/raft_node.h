@@ -19,14 +19,15 @@
 #include "systems/libraft/server/raft_c.h"
 #include "systems/libraft/server/state_machine.h"
 #include "systems/libraft/server/sync_counter.h"
+#include "wire/cpp/apply_delay.h"
 #include "wire/cpp/frame.h"
 
 namespace raftperf::libraft {
 
 /// One Raft server: libraft, its transport and log, and the replicated state.
 ///
-/// Everything happens on the loop's thread. A node is named here by its index from 0,
-/// in libraft by `id_of`.
+/// Everything but `write_snapshot` happens on the loop's thread. A node is named here by its index
+/// from 0, in libraft by `id_of`.
 class RaftNode final : public Log {
  public:
   class Owner {
@@ -34,6 +35,8 @@ class RaftNode final : public Log {
     virtual ~Owner() = default;
     /// An entry was applied; in the order of the log.
     virtual void applied(const Applied& applied, std::uint64_t log_index) = 0;
+    /// The loop is about to be blocked for the apply time of a write.
+    virtual void apply_will_block() = 0;
     /// What was proposed and not yet applied may never be. May come more than once.
     virtual void leadership_lost() = 0;
     virtual void closed() = 0;
@@ -67,6 +70,7 @@ class RaftNode final : public Log {
 
   [[nodiscard]] wire::NodeStatus status() const noexcept;
   [[nodiscard]] Membership& membership() noexcept { return membership_; }
+  [[nodiscard]] wire::ApplyDelay& apply_delay() noexcept { return apply_delay_; }
   [[nodiscard]] const StateMachine& state() const noexcept { return state_; }
   [[nodiscard]] const SyncCounter& syncs() const noexcept { return syncs_; }
 
@@ -94,7 +98,9 @@ class RaftNode final : public Log {
   void fail_write(int code);
 
   int apply_entry(const raft_buffer& entry);
-  int take_snapshot(raft_buffer** buffers, unsigned* count);
+  void take_snapshot();
+  /// In 0.15 this runs in libuv's thread pool. The fork calls it on the loop.
+  int write_snapshot(raft_buffer** buffers, unsigned* count);
   int restore_snapshot(raft_buffer& buffer);
   void proposal_done(ApplyRequest* request, int status);
 
@@ -112,6 +118,9 @@ class RaftNode final : public Log {
   struct raft_transfer transfer_ {};
   Membership membership_{raft_, options_};
   StateMachine state_;
+  wire::ApplyDelay apply_delay_{options_.apply_time};
+  /// From `take_snapshot` to `write_snapshot`. The library takes one snapshot at a time.
+  wire::State::Snapshot snapshot_;
 
   bool io_open_ = false;
   bool raft_open_ = false;

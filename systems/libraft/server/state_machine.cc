@@ -45,6 +45,8 @@ std::optional<Entry> parse_entry(std::span<const std::byte> buffer) noexcept {
       return length == 3 * sizeof(std::uint64_t) ? std::optional(entry) : std::nullopt;
     case EntryKind::kRead:
       return length == sizeof(std::uint64_t) ? std::optional(entry) : std::nullopt;
+    case EntryKind::kPut:
+      return length > wire::kKeySize ? std::optional(entry) : std::nullopt;
   }
   return std::nullopt;
 }
@@ -58,6 +60,9 @@ std::optional<Applied> StateMachine::apply(std::span<const std::byte> buffer) {
   switch (entry->kind) {
     case EntryKind::kAppend:
       append(entry->body);
+      break;
+    case EntryKind::kPut:
+      put(entry->body);
       break;
     case EntryKind::kCompareAndSet: {
       const Compared compared = compare_and_set(wire::get_compare_and_set(entry->body));

@@ -14,18 +14,19 @@ namespace raftperf::libraft {
 // padded with zero bytes to a multiple of 8 (libraft writes entries 8-byte aligned).
 //
 //   offset  size  field
-//   0       1     kind: 2 append, 3 compare_and_set, 4 read
+//   0       1     kind: 2 append, 3 compare_and_set, 4 read, 10 put
 //   1       1     format, 1
 //   2       2     server: the node that proposed it
 //   4       4     body_length, without the padding
 //   8       8     incarnation of that server's process
 //   16      8     sequence within that incarnation
-//   24      ...   body: the payload; key, expected, desired; or the number of reads
+//   24      ...   body: the payload; key, expected, desired; the number of reads; or key, value
 
 enum class EntryKind : std::uint8_t {
   kAppend = 2,
   kCompareAndSet = 3,
   kRead = 4,  ///< Changes nothing: when it is applied, the reads that wait for it are answered.
+  kPut = 10,
 };
 
 /// Whose entry it is. One call of `raft_apply` with many entries has one callback, so
@@ -57,6 +58,11 @@ void put(std::byte* to, const Entry& entry) noexcept;
 
 /// The entry in `buffer`, its body a view into it, or nothing if it is none of ours.
 [[nodiscard]] std::optional<Entry> parse_entry(std::span<const std::byte> buffer) noexcept;
+
+/// Whether the entry in `buffer` is a client's write, as far as its kind tells.
+[[nodiscard]] inline bool is_write(std::span<const std::byte> buffer) noexcept {
+  return !buffer.empty() && static_cast<EntryKind>(buffer.front()) != EntryKind::kRead;
+}
 
 /// What applying one entry did.
 struct Applied {
