@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "systems/common/command_line.h"
+#include "wire/cpp/apply_delay.h"
 
 namespace raftperf::braft_server {
 namespace {
@@ -22,6 +23,8 @@ struct Raw {
   std::string election_timeout = "1s";
   std::string snapshot_interval = "30s";
   std::string drain_timeout = "2s";
+  std::string read_mode = "log";
+  std::string apply_time = "0s";
   std::string flags;
   // The defaults are those of the set-up that this system reproduces, not braft's.
   unsigned pipeline = 4;
@@ -59,7 +62,11 @@ void declare(const Arguments& app, Raw& raw, Options& options) {
   add("--snapshot-interval", raw.snapshot_interval, "time between two snapshots; 0: none");
   add("--snapshot-threshold", options.snapshot_threshold,
       "entries between two snapshots; 0: only by time");
-  add("--keys-max", options.keys_max, "key limit; the same on every node");
+  add("--read-mode", raw.read_mode,
+      "reads go through the log, or trust the leader's lease; the same on every node")
+      .one_of({"log", "lease"});
+  add("--apply-time", raw.apply_time, "time that applying each write takes");
+  add("--keys-max", options.keys_max, "limit of compare-and-set keys; the same on every node");
   add("--pending-max", options.pending_max,
       "requests in flight above which wire clients are told busy")
       .in_range(1, 16777216);
@@ -83,6 +90,7 @@ Result<void> read_nodes(const Raw& raw, Options& options) {
 }
 
 Result<void> read_durations(const Raw& raw, Options& options) {
+  TRY_ASSIGN(options.apply_time, wire::parse_apply_time(raw.apply_time));
   return server::read_durations(
       {{"--election-timeout", raw.election_timeout, 10ms, options.election_timeout},
        {"--snapshot-interval", raw.snapshot_interval, 0ms, options.snapshot_interval},
@@ -98,6 +106,7 @@ Result<void> read_flags(const Raw& raw, Options& options) {
       {"raft_enable_append_entries_cache", raw.follower_cache == "on" ? "true" : "false"},
       {"raft_max_entries_size", std::to_string(raw.max_entries_size)},
       {"raft_apply_batch", std::to_string(raw.apply_batch)},
+      {"raft_enable_leader_lease", options.read_mode == ReadMode::kLease ? "true" : "false"},
       {"bthread_concurrency", std::to_string(raw.threads)},
   };
   std::string_view rest = raw.flags;
@@ -127,6 +136,7 @@ CommandLine parse_command_line(int argc, const char* const* argv) {
   }
   options.log_on_disk = raw.log == "disk";
   options.sync = raw.sync == "on";
+  options.read_mode = raw.read_mode == "lease" ? ReadMode::kLease : ReadMode::kLog;
   for (const auto& step : {&read_nodes, &read_durations, &read_flags}) {
     if (const auto done = step(raw, options); !done) {
       return {.options = std::nullopt, .exit_code = server::refuse(app, Error{done.error()})};

@@ -13,6 +13,8 @@
 
 namespace raftperf::braft_server {
 
+enum class ReadMode : std::uint8_t { kLog, kLease };
+
 /// What the server was told on its command line, checked.
 struct Options {
   static constexpr std::uint64_t kFounder = ~std::uint64_t{0};
@@ -27,9 +29,11 @@ struct Options {
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds snapshot_interval{30'000};  ///< 0: none.
   std::uint64_t snapshot_threshold = 100'000;           ///< Entries between two; 0: no limit.
+  ReadMode read_mode = ReadMode::kLog;
+  std::chrono::nanoseconds apply_time{0};
   std::uint32_t pending_max = 4096;
   std::chrono::milliseconds drain_timeout{2000};
-  std::uint64_t keys_max = 1U << 24U;  ///< Beyond it a write of a new key is refused.
+  std::uint64_t keys_max = 1U << 24U;  ///< Beyond it a write of a new register is refused.
   std::uint64_t run_token = 0;
   std::map<std::string, std::string> flags;  ///< Of braft and brpc, by their own names.
 };

@@ -7,13 +7,12 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 #include <string_view>
 #include <thread>
 #include <utility>
 
-#include "base/files.h"
+#include "systems/braft/server/snapshot_file.h"
 
 namespace raftperf::braft_server {
 namespace {
@@ -21,9 +20,13 @@ namespace {
 constexpr const char* kGroup = "raftperf";
 constexpr const char* kSnapshotFile = "state";
 
-/// A copy of the state on its way to a file, while the next entries are applied.
+bool is_read(wire::Kind kind) noexcept {
+  return kind == wire::Kind::kGet || kind == wire::Kind::kGetValue;
+}
+
+/// A view of the state on its way to a file, while the next entries are applied.
 struct SnapshotJob {
-  std::vector<std::byte> bytes;
+  wire::State::Snapshot snapshot;
   braft::SnapshotWriter* writer;
   braft::Closure* done;
 
@@ -32,8 +35,7 @@ struct SnapshotJob {
     const brpc::ClosureGuard guard(job->done);
     const std::string path = job->writer->get_path() + "/" + kSnapshotFile;
     // braft syncs only its own files before it drops the previous snapshot and the log.
-    const auto synced =
-        write_file(path, {reinterpret_cast<const char*>(job->bytes.data()), job->bytes.size()});
+    const auto synced = write_snapshot_file(path, job->snapshot);
     if (!synced || job->writer->add_file(kSnapshotFile) != 0) {
       job->done->status().set_error(EIO, "cannot write %s", path.c_str());
     }
@@ -193,6 +195,10 @@ void Replica::propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on
     on_end({.fate = Fate::kNotLeader});
     return;
   }
+  if (options_.read_mode == ReadMode::kLease && is_read(kind)) {
+    on_end(read_under_lease(kind, body));
+    return;
+  }
   butil::IOBuf entry;
   entry.push_back(static_cast<char>(kind));
   entry.append(body.data(), body.size());
@@ -205,15 +211,35 @@ void Replica::propose(wire::Kind kind, std::span<const std::byte> body, OnEnd on
   node_->apply(task);
 }
 
+Ending Replica::read_under_lease(wire::Kind kind, std::span<const std::byte> body) {
+  // A lease is valid only once the entries of earlier terms are applied, and this leader has
+  // applied whatever it acknowledged. So the state is current, and the read waits for nothing.
+  braft::LeaderLeaseStatus lease;
+  node_->get_leader_lease_status(&lease);
+  if (lease.state != braft::LEASE_VALID) {
+    return {.fate = Fate::kNotLeader};
+  }
+  const std::lock_guard lock(mutex_);
+  return look_up(kind, body);
+}
+
+Ending Replica::look_up(wire::Kind kind, std::span<const std::byte> body) const {
+  const auto key = wire::load<std::uint64_t>(body.data());
+  if (kind == wire::Kind::kGetValue) {
+    return {.fate = Fate::kApplied, .stored = state_.get_value(key)};
+  }
+  return {.fate = Fate::kApplied, .compared = {.value = state_.get(key)}};
+}
+
 void Replica::on_apply(braft::Iterator& iterator) {
   for (; iterator.valid(); iterator.next()) {
     const butil::IOBuf& entry = iterator.data();
     gathered_.resize(std::max(gathered_.size(), entry.size()));
     const void* bytes = entry.fetch(gathered_.data(), entry.size());
-    Ending ending = apply({static_cast<const std::byte*>(bytes), entry.size()});
+    Ending ending = apply({static_cast<const std::byte*>(bytes), entry.size()}, iterator.index());
     if (auto* proposal = static_cast<Proposal*>(iterator.done())) {  // null on followers
       ending.log_index = iterator.index();
-      proposal->ending = ending;
+      proposal->ending = std::move(ending);
       if (proposal->ends_inline) {
         proposal->Run();
       } else {
@@ -231,16 +257,27 @@ void Replica::on_apply(braft::Iterator& iterator) {
   }
 }
 
-Ending Replica::apply(std::span<const std::byte> entry) {
+Ending Replica::apply(std::span<const std::byte> entry, std::int64_t index) {
+  const auto kind = static_cast<wire::Kind>(entry[0]);
   const auto body = entry.subspan(1);
+  if (!is_read(kind)) {
+    apply_delay_.wait([](std::chrono::nanoseconds time) {
+      const auto microseconds = std::chrono::ceil<std::chrono::microseconds>(time);
+      bthread_usleep(static_cast<std::uint64_t>(microseconds.count()));
+    });
+  }
   const std::lock_guard lock(mutex_);
-  if (static_cast<wire::Kind>(entry[0]) == wire::Kind::kAppend) {
+  applied_index_ = index;
+  if (kind == wire::Kind::kAppend) {
     state_.append(body);
     return {.fate = Fate::kApplied};
   }
-  if (static_cast<wire::Kind>(entry[0]) == wire::Kind::kGet) {
-    const auto key = wire::load<std::uint64_t>(body.data());
-    return {.fate = Fate::kApplied, .compared = {.value = state_.get(key)}};
+  if (kind == wire::Kind::kPut) {
+    state_.put(body);
+    return {.fate = Fate::kApplied};
+  }
+  if (is_read(kind)) {
+    return look_up(kind, body);
   }
   const wire::CompareAndSet request = wire::get_compare_and_set(body);
   // The same on every node, since all have the same entries before this one.
@@ -258,9 +295,7 @@ std::vector<std::uint64_t> Replica::applied_writes(std::span<const std::byte> re
 void Replica::on_snapshot_save(braft::SnapshotWriter* writer, braft::Closure* done) {
   fmt::print(stderr, "{{\"event\":\"snapshot\",\"unix_ms\":{}}}\n", butil::gettimeofday_ms());
   std::unique_lock lock(mutex_);
-  auto job = std::make_unique<SnapshotJob>(
-      SnapshotJob{std::vector<std::byte>(state_.snapshot_size()), writer, done});
-  state_.write_snapshot(job->bytes);
+  auto job = std::make_unique<SnapshotJob>(SnapshotJob{state_.snapshot(), writer, done});
   lock.unlock();
   bthread_t thread = 0;
   if (bthread_start_background(&thread, nullptr, SnapshotJob::run, job.get()) == 0) {
@@ -271,13 +306,13 @@ void Replica::on_snapshot_save(braft::SnapshotWriter* writer, braft::Closure* do
 }
 
 int Replica::on_snapshot_load(braft::SnapshotReader* reader) {
-  std::ifstream file(reader->get_path() + "/" + kSnapshotFile, std::ios::binary);
-  const std::string bytes{std::istreambuf_iterator<char>(file), {}};
-  const std::lock_guard lock(mutex_);
-  if (const auto restored = state_.restore(std::as_bytes(std::span(bytes))); !restored) {
+  auto restored = read_snapshot_file(reader->get_path() + "/" + kSnapshotFile);
+  if (!restored) {
     fmt::print(stderr, "raftperf-braft-server: {}\n", restored.error());
     return -1;
   }
+  const std::lock_guard lock(mutex_);
+  std::swap(state_, *restored);  // The old state is freed after the lock is released.
   return 0;
 }
 
@@ -371,8 +406,8 @@ Replica::Status Replica::status() {
   return {.role = role_of(raft.state),
           .leader = node_of(raft.leader_id),
           .term = raft.term,
-          .commit_index = raft.committed_index,
-          .applied_index = raft.known_applied_index,
+          .commit_index = std::max(raft.committed_index, applied_index_),
+          .applied_index = std::max(raft.known_applied_index, applied_index_),
           .operation_count = state_.operation_count(),
           .checksum = state_.checksum()};
 }

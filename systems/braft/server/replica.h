@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "systems/braft/server/options.h"
 #include "systems/braft/server/upstream.h"
+#include "wire/cpp/apply_delay.h"
 #include "wire/cpp/members.h"
 #include "wire/cpp/state.h"
 
@@ -31,6 +32,7 @@ struct Ending {
   Fate fate = Fate::kUnknown;
   std::int64_t log_index = 0;
   wire::State::Compared compared;  ///< Of a compare-and-set; of a read its value.
+  wire::SharedBytes stored{};      ///< Of a get_value.
 };
 /// Called once, on any thread.
 using OnEnd = std::function<void(const Ending&)>;
@@ -49,14 +51,16 @@ class Replica final : private braft::StateMachine {
   /// Replicates a compare-and-set or an append. Any thread.
   void propose(const wire::CompareAndSet& request, OnEnd on_end);
   void propose(std::string_view command, OnEnd on_end);
-  /// Reads a number through the log, as braft's example server does: it has all that was
-  /// acknowledged before. Else as `propose`.
+  /// Reads a number through the log, as braft's example server does, or under the leader's
+  /// lease: it has all that was acknowledged before. Else as `propose`.
   void read(std::uint64_t key, OnEnd on_end);
   /// The same for a request of the wire protocol. `on_end` must not block, since it runs between
   /// two entries.
   void propose(const wire::Frame& request, OnEnd on_end);
   /// Proposals without an end.
   [[nodiscard]] std::int64_t under_way() const noexcept { return under_way_; }
+
+  [[nodiscard]] wire::ApplyDelay& apply_delay() noexcept { return apply_delay_; }
 
   /// The index of the node that leads instead of this one; `wire::kNoNode` if none is known.
   [[nodiscard]] std::int32_t other_leader();
@@ -92,7 +96,10 @@ class Replica final : private braft::StateMachine {
   [[nodiscard]] braft::PeerId peer_of(std::uint64_t member) const;
   /// `wire::kNoNode` if it is at none of the addresses.
   [[nodiscard]] int node_of(const braft::PeerId& peer) const;
-  [[nodiscard]] Ending apply(std::span<const std::byte> entry);
+  [[nodiscard]] Ending apply(std::span<const std::byte> entry, std::int64_t index);
+  [[nodiscard]] Ending read_under_lease(wire::Kind kind, std::span<const std::byte> body);
+  /// REQUIRES: `mutex_` is held.
+  [[nodiscard]] Ending look_up(wire::Kind kind, std::span<const std::byte> body) const;
 
   // braft::StateMachine, one call at a time.
   void on_apply(braft::Iterator& iterator) override;
@@ -113,9 +120,12 @@ class Replica final : private braft::StateMachine {
   std::atomic<bool> stopping_{false};
   std::vector<std::byte> gathered_;   ///< An entry that lies in several blocks.
   std::uint64_t since_snapshot_ = 0;  ///< Entries; belongs to braft's calls.
+  wire::ApplyDelay apply_delay_{options_.apply_time};
   std::mutex mutex_;
-  wire::State state_;      // GUARDED_BY(mutex_)
-  wire::Members members_;  // GUARDED_BY(mutex_)
+  /// braft advances its own only after a whole batch.
+  std::int64_t applied_index_ = 0;  // GUARDED_BY(mutex_)
+  wire::State state_;               // GUARDED_BY(mutex_)
+  wire::Members members_;           // GUARDED_BY(mutex_)
 };
 
 }  // namespace raftperf::braft_server

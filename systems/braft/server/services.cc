@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "systems/braft/server/services.h"
 
+#include <cerrno>
 #include <memory>
 #include <string>
 
@@ -148,7 +149,7 @@ class WireClient final : public wire::ThreadedConnection,
     replica_ = &replica;
     pending_max_ = options.pending_max;
     node_count_ = options.nodes.size();
-    identity_ = {.version = wire::kMembersVersion,
+    identity_ = {.version = wire::kStoreVersion,
                  .node = static_cast<std::int32_t>(options.node),
                  .run_token = options.run_token};
     brpc::Protocol protocol{};
@@ -207,6 +208,9 @@ class WireClient final : public wire::ThreadedConnection,
       reply([&](Bytes& out) { wire::append_members(out, to.correlation_id, members); });
     } else if (request.kind == wire::Kind::kChangeMembers) {
       change_members(to, wire::Change::read(request.body, node_count_));
+    } else if (request.kind == wire::Kind::kDelayApply) {
+      const std::uint64_t delayed_writes = replica_->apply_delay().set(request.body);
+      reply([&](Bytes& out) { wire::append_value(out, to, delayed_writes); });
     } else if (replica_->under_way() >= pending_max_) {
       reply([to](Bytes& out) { wire::append_busy(out, to); });
     } else {
@@ -264,6 +268,9 @@ class WireClient final : public wire::ThreadedConnection,
     if (ending.fate == Fate::kUnknown) {
       return finish();
     }
+    if (ending.fate == Fate::kApplied && to.kind == wire::Kind::kGetValue) {
+      return reply_with_value(to.correlation_id, ending.stored);
+    }
     const std::int32_t hint = ending.fate == Fate::kNotLeader ? replica_->other_leader() : 0;
     reply([&](Bytes& out) {
       if (ending.fate == Fate::kNotLeader) {
@@ -273,9 +280,10 @@ class WireClient final : public wire::ThreadedConnection,
       } else if (to.kind == wire::Kind::kCompareAndSet && !ending.compared.matched) {
         wire::append_mismatch(out, to, ending.compared.value);
       } else {
-        wire::append_value(
-            out, to,
-            to.kind == wire::Kind::kAppend ? bits(ending.log_index) : ending.compared.value);
+        wire::append_value(out, to,
+                           to.kind == wire::Kind::kAppend || to.kind == wire::Kind::kPut
+                               ? bits(ending.log_index)
+                               : ending.compared.value);
       }
     });
   }
@@ -291,13 +299,22 @@ class WireClient final : public wire::ThreadedConnection,
     }
   }
 
-  /// brpc refuses more once a client has left 64 MiB unread.
+  /// brpc refuses more while a client has left 64 MiB unread, which takes only four large values.
+  /// The client then has ten seconds to read some.
   void send(std::span<const std::byte> bytes) override {
+    constexpr int kAttempts = 10'000;
+    constexpr std::uint64_t kPauseMicroseconds = 1000;
     butil::IOBuf output;
     output.append(bytes.data(), bytes.size());
-    if (brpc::SocketUniquePtr socket;
-        brpc::Socket::Address(socket_, &socket) == 0 && socket->Write(&output) != 0) {
-      close();
+    brpc::SocketUniquePtr socket;
+    if (brpc::Socket::Address(socket_, &socket) != 0) {
+      return;
+    }
+    for (int attempt = 1; socket->Write(&output) != 0; ++attempt) {
+      if (errno != brpc::EOVERCROWDED || attempt == kAttempts) {
+        return close();
+      }
+      bthread_usleep(kPauseMicroseconds);
     }
   }
 
