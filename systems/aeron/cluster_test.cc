@@ -129,17 +129,11 @@ TEST_F(Aeron, TheClientWaitsForAPausedLeaderAsLongAsTheClusterDoes) {
 
 TEST_F(Aeron, StoreKeepsEveryPutThroughSnapshotsAndARestart) {
   // The values are larger than the default term buffer and the client's smallest one allow.
-  const Ended ended = run(run_aeron({"--profile",    "kv",
-                                     "--value-size", "600KiB",
-                                     "--keys",       "8",
-                                     "--reads",      "30%",
-                                     "--state-size", "1MiB",
-                                     "--rate",       "20",
-                                     "--warmup",     "0",
-                                     "--measure",    "6s",
-                                     "--fault",      "kill-follower@2s+1s",
-                                     "--set",        "term_buffer=8MiB,snapshot_threshold=20"}) +
-                          kPatient);
+  const Ended ended = run(run_aeron(
+      Words{"--profile", "kv", "--value-size", "600KiB", "--keys", "8", "--state-size", "1MiB"} +
+      Words{"--reads", "30%", "--rate", "20", "--warmup", "0", "--measure", "6s"} +
+      Words{"--fault", "kill-follower@2s+1s", "--timeout", "30s", "--set",
+            "term_buffer=8MiB,snapshot_threshold=20,heartbeat_timeout=9s"}));
   SCOPED_TRACE(ended.out + ended.err);
   const auto record = read_record();
   expect_nothing_lost(record);
@@ -157,7 +151,7 @@ TEST_F(Aeron, StoreIsLinearizableWhileANodeAppliesSlowly) {
   const auto record = read_record();
   EXPECT_EQ(record.client.protocol_errors, 0U);
   EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
-  EXPECT_EQ(record.faults.size(), 1U);
+  EXPECT_EQ(record.faults.size(), 2U) << "the delay was set and removed";
 }
 
 TEST_F(Aeron, MistakesAreOneLine) {

@@ -41,7 +41,7 @@ final class Report {
     sockets = 0;
   }
 
-  /** {@code check}: the last word of an echo, or 0 if it has only one; the tag of any other reply. */
+  /** {@code check}: the last word of an echo, or 0 if it has only one; else the reply's tag. */
   void answer(long id, long arrivalNs, long check) {
     final int at = ANSWERS + answers++ * ANSWER_LENGTH;
     buffer.putLong(at, id);
