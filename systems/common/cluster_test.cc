@@ -88,12 +88,19 @@ TEST_P(WireServer, CommitsReadsAndRedirects) {
   EXPECT_EQ(reply->value, 1ULL << 63U);
 
   auto follower = cluster.connect(another(leader));
-  for (int i = 0; i < 2; ++i) {
-    reply = i == 0 ? follower.get(4, kAnswer) : follower.append(std::vector<std::byte>(3), kAnswer);
-    ASSERT_TRUE(reply.ok());
+  // A follower may serve a read, but only with the latest value.
+  reply = follower.get(4, kAnswer);
+  ASSERT_TRUE(reply.ok());
+  if (reply->status == wire::Status::kOk) {
+    EXPECT_EQ(reply->value, 1ULL << 63U);
+  } else {
     EXPECT_EQ(reply->status, wire::Status::kNotLeader);
     EXPECT_EQ(reply->hint, static_cast<std::int32_t>(leader));
   }
+  reply = follower.append(std::vector<std::byte>(3), kAnswer);
+  ASSERT_TRUE(reply.ok());
+  EXPECT_EQ(reply->status, wire::Status::kNotLeader);
+  EXPECT_EQ(reply->hint, static_cast<std::int32_t>(leader));
   EXPECT_TRUE(cluster.agree(3));
   const auto status = cluster.status(another(leader));
   ASSERT_TRUE(status);

@@ -42,8 +42,8 @@ const COMMANDS = {
   "run-history": { check: "history", words: ["run", "./store.toml", ...LOAD, "--check", "linearizable"] },
   "chaos": { check: "history", words: ["chaos", "./store.toml", ...LOAD, ...FAULT] },
   "sweep": { check: "writes", words: ["sweep", "plan.toml", ...LOAD, ...KEYS] },
+  "bench": { check: "writes", words: ["bench", "./store.toml", "--quick", ...CAPACITY] },
   "search": { check: "writes", words: ["search", "./store.toml", ...CAPACITY] },
-  "ab": { check: "writes", words: ["ab", "./store.toml", "--between", "connections=1", "connections=2", "--repeats", "2", ...LOAD, ...KEYS] },
 };
 
 async function runCell(words, flags) {
@@ -69,7 +69,7 @@ async function runCell(words, flags) {
   }
 }
 
-describe("puts and gets", { concurrency: 4 }, () => {
+describe("puts and gets", { concurrency: 2 }, () => {
   for (const [command, { check, words }] of Object.entries(COMMANDS)) {
     for (const [defect, { flags, foundBy }] of Object.entries(DEFECTS)) {
       if ((defect === "none" || foundBy.includes(check)) && new RegExp(ONLY).test(`${command} ${defect}`)) {

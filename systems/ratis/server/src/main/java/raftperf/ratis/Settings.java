@@ -46,8 +46,12 @@ record Settings(RaftProperties knobs, boolean readsUseLog) {
     flags.count("--segment-size", 1)
         .ifPresent(bytes -> Log.setSegmentSizeMax(knobs, SizeInBytes.valueOf(bytes)));
     flags.count("--entry-size", 1024).ifPresent(bytes -> setEntrySize(knobs, bytes));
-    flags.count("--snapshot-threshold", 1)
-        .ifPresent(count -> Snapshot.setAutoTriggerThreshold(knobs, count));
+    flags.count("--snapshot-threshold", 1).ifPresent(count -> {
+      Snapshot.setAutoTriggerThreshold(knobs, count);
+      Log.setPurgeGap(knobs, Math.min(count, Log.PURGE_GAP_DEFAULT));
+    });
+    flags.count("--purge-gap", 0).filter(count -> count > 0)
+        .ifPresent(count -> Log.setPurgeGap(knobs, count));
     flags.count("--snapshot-trailing", 0)
         .ifPresent(count -> Log.setPurgePreservationLogNum(knobs, count));
     flags.duration("--retry-cache").ifPresent(age -> RetryCache.setExpiryTime(knobs, time(age)));
