@@ -67,7 +67,7 @@ TEST_F(StubStore, AStaleFollowerReadIsFound) {
   EXPECT_EQ(load({"--follower-reads", "on"}, check).safety.status, SafetyStatus::kOk) << ended.out;
   const auto record = load({"--follower-reads", "stale"}, check);
   EXPECT_EQ(record.safety.status, SafetyStatus::kViolated) << ended.out;
-  EXPECT_TRUE(has_finding(record, "stale_read"));
+  EXPECT_TRUE(has(record.linearizability.value().stale_read, "although node0 had acknowledged"));
 }
 
 TEST_F(StubStore, TheLargestValuesAreWrittenAndReadBack) {

@@ -46,8 +46,7 @@ const waits = (part, words) => ({ part, words, quick: "--warmup 1s --measure 300
 export const SECTIONS = {
   memory: { log: "memory", commands: comparisons("", "bench --durability memory") },
   waits: { log: "fsync", commands: [waits("waits", "explain --measure 2s")] },
-  // Aeron's service is an echo, and has nothing to read.
-  reads: { log: "fsync", commands: [{ ...waits("reads", "explain --reads 100%"), covers: (system) => shippedName(system) !== "aeron" }] },
+  reads: { log: "fsync", commands: [waits("reads", "explain --reads 100%")] },
   deployments: { log: "fsync", commands: [{ part: "deployments", words: "sweep sweep/deployments.toml --systems", quick: BRIEF, env: QUICK_COMPILER }] },
   study: { log: "memory", commands: [{ part: "original", words: "study --systems", quick: "--plan validation/results/quick-study.toml --rate 2500",
     covers: (system) => ["aeron", "braft", "openraft"].includes(system) }] },

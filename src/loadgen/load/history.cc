@@ -67,6 +67,12 @@ class History::Recorder final : public OperationHook {
       if (++groups_[pending.group].in_flight == kConcurrentPerKey) {
         with_room_.pop_back();
       }
+    } else if (pending.is_first_set_of_key()) {
+      // Under back pressure it is offered on every pass, and must not take a key each time.
+      operation.key = history_.first_key_ + pending.entry.key;
+      operation.expected = 0;
+      pending.entry = invoked(operation, pending.entry.key);
+      return;
     }
     if (entries_.size() >= entries_max_) [[unlikely]] {
       history_.truncated_.store(true, std::memory_order_relaxed);
@@ -139,6 +145,10 @@ class History::Recorder final : public OperationHook {
     std::uint32_t group = kNone;
     /// It asks one node for what another has just acknowledged, which is the likeliest stale read.
     bool is_cross_read = false;
+
+    [[nodiscard]] bool is_first_set_of_key() const noexcept {
+      return entry.kind == Kind::kWrite && entry.key != kNone && entry.observed == 0;
+    }
   };
 
   struct Group {

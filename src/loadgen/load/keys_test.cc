@@ -101,6 +101,21 @@ TEST(Keys, OfAHistoryKeepTheValueThatAnOutageMayHaveLost) {
   EXPECT_NE(send(OperationKind::kSet, 3, start + 3 * History::kOverwriteWithin), key);
 }
 
+TEST(Keys, OfAHistoryStayWithSetsThatAreOfferedAgain) {
+  constexpr std::uint32_t kSlots = 4;
+  History history(1U << 30U);
+  const auto hook = history.add_worker(kSlots, 5000);
+  for (std::uint64_t attempt = 0; attempt < 100; ++attempt) {
+    for (std::uint32_t slot = 0; slot < kSlots; ++slot) {
+      Operation set{
+          .id = OperationId(slot, attempt), .kind = OperationKind::kSet, .value = slot + 1};
+      hook->prepare(set);
+      EXPECT_EQ(set.key, history.first_key() + slot);
+    }
+  }
+  EXPECT_EQ(history.keys(), kSlots);
+}
+
 TEST(Keys, StayThoseOfTheWorkloadIfALedgerRecordsTheWrites) {
   HandDriven load({.slots = 10,
                    .workload = {.kind = OperationKind::kSet, .keys = 3},

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "wire/cpp/frame.h"
+
 namespace raftperf::load {
 namespace {
 
@@ -18,6 +20,11 @@ WriteNumberer::WriteNumberer(WriteNumbering numbering, std::uint32_t worker, std
     : stream_(numbering.stream), keeps_keys_(numbering.keeps_keys), slots_(slots) {
   numbers_.first = numbers_.end = numbering.first + worker * kNumbersPerWorker;
   marks_.reserve(kMarksMax);
+}
+
+void WriteNumberer::add_key(Numbered& held, std::uint64_t key) noexcept {
+  held.key_mix = wire::mix_put_key(key, stream_, held.number);
+  key_mixes_ += held.key_mix;
 }
 
 void WriteNumberer::mark(std::uint64_t number, Duration now) {

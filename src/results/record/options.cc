@@ -224,7 +224,7 @@ constexpr std::array kOptions{
     OptionSpec{.name = "profile",
                .value = "PROFILE",
                .standard = "native",
-               .help = "operation: native, uniform, kv or the system's own",
+               .help = "native, uniform, kv or another of the system",
                .type = text("native"),
                .scope = Scope::kCluster,
                .role = Role::kColumn},

@@ -177,6 +177,7 @@ void add_objects_and_members(RunRecord& record) {
   record.check_perf = {"m", true, "no errors"};
   record.cluster.joined = {"d:4"};
   record.workload->state_bytes = 61;
+  record.workload->read_mode = "lease";
   record.workload->kubernetes = {500, 0.2, "30 pods"};
   record.faults.front().joined = {2.5, 3.5};
   record.faults.front().backlog_s = 4.5;
@@ -393,9 +394,10 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/cost/0/resident_peak_bytes" || pointer == "/cost/0/database_bytes" ||
          pointer == "/cost/0/quota_bytes" || pointer == "/operations" || pointer == "/watch" ||
          pointer == "/watch_lag_ns" || pointer == "/check_perf" || pointer.ends_with("/joined") ||
-         pointer == "/workload/state_bytes" || pointer == "/workload/kubernetes" ||
-         pointer == "/client/cpu_wait_share" || pointer == "/client/overslept_share" ||
-         pointer == "/target" || pointer == "/stalls/time_share" || pointer == "/pauses" ||
+         pointer == "/workload/state_bytes" || pointer == "/workload/read_mode" ||
+         pointer == "/workload/kubernetes" || pointer == "/client/cpu_wait_share" ||
+         pointer == "/client/overslept_share" || pointer == "/target" ||
+         pointer == "/stalls/time_share" || pointer == "/pauses" ||
          pointer == "/auto_warmup/compiler_share" || pointer == "/auto_warmup/unmet" ||
          pointer == "/faults/0/backlog_s" || pointer == "/cost/0/disk_read_bytes" ||
          pointer == "/faults/0/overloaded_s" || pointer == "/faults/0/reaction" ||

@@ -188,7 +188,9 @@ bool Verification::judge_contents(const FinalState& state, const Lists& lists,
                                   const SentStream& sent, record::VerificationRecord& record) {
   const int leader = cluster::decide_leader(state.views).leader;
   const auto replica = std::ranges::find(lists.replicas, leader, &ReplicaWrites::node);
-  const bool knows_probe = probe_writes_ == 0 || source_.protocol == "wire";
+  // Only these probes write `kWireProbePayload`.
+  const bool knows_probe =
+      probe_writes_ == 0 || source_.protocol == "wire" || source_.protocol == "aeron";
   if (sent.payload_size == 0 || replica == lists.replicas.end() || leader_before_.leader < 0 ||
       !knows_probe || !is_at_rest(state)) {
     return false;

@@ -73,8 +73,9 @@ TEST(PlanSession, AFileOfInstantsTakesThePlaceOfARate) {
 
 TEST(PlanSession, RefusesAValueSizeThatNoRequestWouldHave) {
   const std::string why = " has no payload; example: --profile uniform --value-size 5000";
-  EXPECT_EQ(error_of("libraft", {"--value-size", "5000"}),
-            "--value-size: the operation of libraft in profile native" + why);
+  EXPECT_EQ(error_of("libraft", {"--value-size", "5000", "--profile", "native"}),
+            "--value-size: the operation of libraft in profile native has no payload; example: "
+            "--profile kv --value-size 5000");
   EXPECT_EQ(error_of("static-http", {"--value-size", "5000"}),
             "--value-size: the operation of static-http in profile native" + why);
   const Words uniform{"--profile", "uniform", "--value-size", "5000"};
@@ -90,10 +91,10 @@ TEST(PlanSession, RefusesReadsWhereThereIsNothingToRead) {
     EXPECT_EQ(plan(system, reads)->load.workload.read_percent, 80U) << system;
   }
   EXPECT_TRUE(plan("braft", {"--reads", "80%", "--overwrite-keys", "on"}).ok());
-  EXPECT_EQ(error_of("aeron", reads), "--reads: aeron has no reads");
+  EXPECT_EQ(plan("aeron", {"--reads", "80%", "--overwrite-keys", "on"})->profile, "kv");
   EXPECT_EQ(error_of("static-http", reads), "--reads: static-http has no reads");
   EXPECT_EQ(error_of("libraft", {"--reads", "80%", "--profile", "uniform"}),
-            "--reads: libraft has no reads in profile uniform; example: --profile native --reads "
+            "--reads: libraft has no reads in profile uniform; example: --profile kv --reads "
             "80%");
   EXPECT_EQ(error_of("libraft", {"--reads", "0%", "--profile", "uniform"}), "");
 }

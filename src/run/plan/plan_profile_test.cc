@@ -65,7 +65,10 @@ TEST(PlanProfile, ASlowStateMachineChoosesAProtocolThatCanDelayIt) {
 }
 
 TEST(PlanProfile, AFaultChecksEveryPutOfAMixedLoad) {
-  const auto planned = plan("libraft", {"--workload", "ycsb-a", "--fault", "transfer-leader@1s"});
+  const auto planned = plan_words("libraft",
+                                  {"--nodes", "127.0.0.1:9100,127.0.0.1:9101", "--workload",
+                                   "ycsb-a", "--fault", "transfer-leader@1s"},
+                                  kHere);
   ASSERT_TRUE(planned.ok()) << planned.error();
   EXPECT_EQ(planned->load.check, HistoryCheck::kWrites);
   EXPECT_FALSE(planned->load.has_key_per_write());

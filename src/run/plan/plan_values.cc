@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "base/numbers.h"
+#include "base/prefixed.h"
 #include "base/units.h"
 #include "engine/preload.h"
 #include "plan/plan_write_check.h"
@@ -39,8 +40,7 @@ std::string size_for(const Descriptor::PayloadLimit& limit, std::uint64_t payloa
   return size < kMebibyte ? std::to_string(size) : fmt::format("{}MiB", size / kMebibyte);
 }
 
-Result<void> check_payload(const Plan& plan, const Knobs& knobs) {
-  const std::uint64_t payload = plan.load.workload.value_size;
+Result<void> check_payload(const Plan& plan, const Knobs& knobs, std::uint64_t payload) {
   std::uint64_t largest = std::numeric_limits<std::uint64_t>::max();
   std::vector<std::string> raised;
   for (const Descriptor::PayloadLimit& limit : plan.servers->payload_limits) {
@@ -48,8 +48,8 @@ Result<void> check_payload(const Plan& plan, const Knobs& knobs) {
         (limit.knob.empty() ? limit.size : amount_of(knobs, limit.knob)) / limit.divisor;
     const std::uint64_t most = share - std::min(share, limit.overhead);
     if (payload > most && limit.knob.empty()) {
-      return Error::invalid("--value-size {}: {} takes at most {} bytes, which no setting raises",
-                            payload, plan.system, report::count_text(most));
+      return Error::invalid("{} takes at most {} bytes, which no setting raises", plan.system,
+                            report::count_text(most));
     }
     if (payload > most) {
       largest = std::min(largest, most);
@@ -59,9 +59,21 @@ Result<void> check_payload(const Plan& plan, const Knobs& knobs) {
   if (raised.empty()) {
     return {};
   }
-  return Error::invalid("--value-size {}: {} takes at most {} bytes under these settings", payload,
-                        plan.system, report::count_text(largest))
+  return Error::invalid("{} takes at most {} bytes under these settings", plan.system,
+                        report::count_text(largest))
       .advise("raise its limit with --set {}", fmt::join(raised, ","));
+}
+
+Result<void> check_payloads(const Plan& plan, const Knobs& knobs) {
+  if (const std::uint32_t size = plan.load.workload.value_size;
+      plan.load.workload.kind != OperationKind::kCompareAndSet) {
+    TRY(prefixed(fmt::format("--value-size {}: ", size), check_payload(plan, knobs, size)));
+  }
+  const std::uint32_t size = state_plan(plan.load).workload.value_size;
+  return plan.load.state_bytes == 0
+             ? Result<void>()
+             : prefixed(fmt::format("--state-size: its values have {} bytes, but ", size),
+                        check_payload(plan, knobs, size));
 }
 
 /// The number of writes of a run; none for a closed loop, which cannot know it.
@@ -144,8 +156,7 @@ Result<void> plan_values(Plan& plan) {
   }
   const load::WorkloadOptions& workload = plan.load.workload;
   TRY_ASSIGN(const Knobs chosen, cluster::resolve_knobs(*plan.servers, plan.start.knobs));
-  TRY(workload.kind == OperationKind::kCompareAndSet ? Result<void>()
-                                                     : check_payload(plan, chosen));
+  TRY(check_payloads(plan, chosen));
   if (!has_puts(plan) && !(plan.servers->is_library && workload.value_size > kMebibyte)) {
     // These keep the usual interval of snapshots, which a closed loop may never reach.
     if (plan.servers->is_library && !workload.has_keys() && writes_of(plan.load)) {

@@ -64,6 +64,8 @@ TEST_F(PlanValues, RefusesAPayloadAboveTheLibrarysLimitAndNamesTheKnob) {
             "its limit with --set buffer=32MiB");
   EXPECT_EQ(error({"--value-size", "2097053", "--set", "buffer=32MiB"}), "");
   EXPECT_NE(error({"--value-size", "2097053", "--profile", "uniform"}), "");
+  EXPECT_TRUE(
+      error({"--state-size", "1MiB", "--set", "buffer=64KiB"}).starts_with("--state-size: "));
   EXPECT_EQ(error({"--value-size", "16MiB", "--set", "buffer=1GiB"}),
             "--value-size 16777216: lib takes at most 16,777,116 bytes, which no setting raises");
 }

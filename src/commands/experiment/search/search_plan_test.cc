@@ -39,7 +39,7 @@ TEST_F(SearchProfile, GivesWayToALoadThatNeedsKeys) {
   ASSERT_TRUE(options_.give("executable", "/bin/true").ok());
   EXPECT_EQ(profile_of("libraft"), "uniform");
   ASSERT_TRUE(options_.give("reads", "50%").ok());
-  EXPECT_EQ(profile_of("libraft"), "native");
+  EXPECT_EQ(profile_of("libraft"), "kv");
   EXPECT_EQ(profile_of("etcd"), "uniform");
 }
 

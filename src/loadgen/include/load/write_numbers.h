@@ -9,7 +9,6 @@
 
 #include "base/number_runs.h"
 #include "load/completion.h"
-#include "wire/cpp/frame.h"
 #include "workload/time.h"
 
 namespace raftperf::load {
@@ -59,8 +58,7 @@ class WriteNumberer {
     if (held.k != k) {
       held = {.k = k, .number = numbers_.end++};
       if (keeps_keys_) {
-        held.key_mix = wire::mix_put_key(operation.key, stream_, held.number);
-        key_mixes_ += held.key_mix;
+        add_key(held, operation.key);
       }
       if (now >= next_mark_) [[unlikely]] {
         mark(held.number, now);
@@ -84,6 +82,7 @@ class WriteNumberer {
     std::uint64_t key_mix = 0;
   };
 
+  void add_key(Numbered& held, std::uint64_t key) noexcept;
   void mark(std::uint64_t number, Duration now);
 
   std::uint64_t stream_;
