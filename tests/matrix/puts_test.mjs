@@ -22,7 +22,7 @@ profiles.kv.operation = "set"
 const DEFECTS = {
   "none": { flags: ["--follower-reads", "on"], foundBy: [] },
   "loses-puts": { flags: ["--ack-without-apply-every", "23"], foundBy: ["writes", "history"] },
-  "applies-twice": { flags: ["--apply-twice-every", "23"], foundBy: ["writes", "history"] },
+  "applies-twice": { flags: ["--apply-twice-every", "23"], foundBy: ["writes"] }, // No read can tell a repeated put.
   "changes-values": { flags: ["--change-write-every", "23"], foundBy: ["writes", "history"] },
   "uses-wrong-keys": { flags: ["--wrong-key-every", "23"], foundBy: ["writes", "history"] },
   "leader-reads-stale": { flags: ["--stale-read-every", "7"], foundBy: ["history"] },

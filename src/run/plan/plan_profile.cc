@@ -67,9 +67,9 @@ std::string choose_profile(const Options& options, const Descriptor& system) {
   if (options.given("profile")) {
     return usual;
   }
-  const std::string preferred = wants_uniform_profile(options, system) ? "uniform"
-                                : system.profiles.contains(usual)      ? usual
-                                                                       : "native";
+  std::string preferred = wants_uniform_profile(options, system) ? "uniform"
+                          : system.profiles.contains(usual)      ? usual
+                                                                 : "native";
   for (const std::string& name : {preferred, std::string("kv"), std::string("native")}) {
     const auto profile = system.profiles.find(name);
     if (profile == system.profiles.end()) {
