@@ -16,7 +16,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::uint32_t kSlotsMax = 128;
+constexpr std::uint32_t kSlotsMax = 128;          // A service may be in use by others.
+constexpr std::uint32_t kLibrarySlotsMax = 2048;  // Half of the usual `pending_max`.
+constexpr std::uint64_t kManyKeys = 100'000;      // Fewer take a few seconds either way.
 constexpr std::uint32_t kBytesInFlightMax = 1U << 20U;
 constexpr load::Duration kRetryEvery = 50ms;
 constexpr load::Duration kPassMax = 7 * 24h;
@@ -82,8 +84,9 @@ drivers::DriverConfig config_of(const RunPlan& plan, const drivers::DriverFactor
   drivers::DriverConfig config = driver_config(plan);
   const std::uint32_t fitting =
       kBytesInFlightMax / std::max(1U, config.value_size + config.key_size);
-  config.in_flight_max = static_cast<std::uint32_t>(
-      std::clamp<std::uint64_t>(keys, 1, std::clamp(fitting, 1U, kSlotsMax)));
+  const std::uint32_t most = plan.has_ledger && keys > kManyKeys ? kLibrarySlotsMax : kSlotsMax;
+  config.in_flight_max =
+      static_cast<std::uint32_t>(std::clamp<std::uint64_t>(keys, 1, std::clamp(fitting, 1U, most)));
   if (factory.connections == drivers::Connections::kOnePerSlot) {
     // The server may allow no more connections than the run itself uses.
     config.in_flight_max = std::min(config.in_flight_max, plan.outstanding);
