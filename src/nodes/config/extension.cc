@@ -9,6 +9,7 @@
 #include "base/files.h"
 #include "base/nearest.h"
 #include "config/system_descriptor.h"
+#include "drivers/protocol.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -80,10 +81,18 @@ void drop_started_protocols(const toml::table& own, toml::table& base) {
   }
   const bool replaces_all = own.contains("protocol") || own["start"]["command"] ||
                             own.contains("http") || own.contains("grpc");
-  for (auto&& [name, profile] : *profiles) {
-    if (profile.is_table() && (replaces_all || own["profiles"][name.str()])) {
-      profile.as_table()->erase("started");
-    }
+  const std::string protocol = own["protocol"].value_or(base["protocol"].value_or(std::string()));
+  const bool needs_requests =
+      drivers::protocol_named(protocol).is_templated() && !base.contains(protocol);
+  for (auto each = profiles->begin(); each != profiles->end();) {
+    auto* profile = each->second.as_table();
+    const bool is_own = static_cast<bool>(own["profiles"][each->first.str()]);
+    const bool lost_protocol =
+        profile != nullptr && (replaces_all || is_own) && profile->erase("started") > 0;
+    // A profile that had only the started protocol can no longer be served.
+    const bool is_unusable =
+        lost_protocol && !is_own && needs_requests && !profile->contains(protocol);
+    each = is_unusable ? profiles->erase(each) : std::next(each);
   }
 }
 

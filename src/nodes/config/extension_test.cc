@@ -77,6 +77,15 @@ TEST_F(Extension, ItsOwnRequestsAreNotReplacedByAnInheritedProtocol) {
   EXPECT_EQ(protocol_with("start.command = ['{executable}']"), "http");
 }
 
+TEST_F(Extension, AProfileWithoutRequestsGoesWithItsStartedProtocol) {
+  const auto has_store = [this](const std::string& keys) {
+    return load("mine.toml", "extends = 'openraft'\n" + keys).value().profiles.contains("kv");
+  };
+  EXPECT_TRUE(has_store("knobs.threads.default = 2"));
+  EXPECT_FALSE(has_store("start.command = ['{executable}']"));
+  EXPECT_FALSE(has_store("protocol = 'http'"));
+}
+
 TEST_F(Extension, AnotherBuildSpeaksTheStartedProtocolToo) {
   SystemDescriptor system = load("mine.toml", "extends = 'braft'\nexecutable = './mine'").value();
   use_started_protocol(system, "uniform");
