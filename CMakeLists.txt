@@ -67,7 +67,7 @@ add_subdirectory(src/commands)
 
 # Within a library, a directory may use only those before it.
 string(JOIN , layers base net  findings metrics events record judge  workload load drivers stub engine
-  host config cluster  observe fault diagnose check distributed plan measure  conclude analysis report
+  host config cluster  observe fault groups diagnose check distributed plan measure  conclude analysis report
   machine experiment cli)
 add_custom_target(check-layers VERBATIM COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR}
   -DLAYERS=${layers} -P ${CMAKE_SOURCE_DIR}/cmake/CheckLayers.cmake)

@@ -1,6 +1,6 @@
 find_package(cereal REQUIRED)
 raftperf_src_library(USES loadgen nodes LINKS cereal::cereal)
-raftperf_glob(sources tests observe fault diagnose check distributed plan measure)
+raftperf_glob(sources tests observe fault groups diagnose check distributed plan measure)
 list(REMOVE_ITEM sources fault/relay.cc)
 raftperf_cold(${sources})
 raftperf_hot(fault/relay.cc)  # It handles every packet between nodes.

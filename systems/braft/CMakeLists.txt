@@ -57,7 +57,8 @@ target_include_directories(raftperf_braft_messages SYSTEM PUBLIC ${generated})
 target_link_libraries(raftperf_braft_messages PUBLIC protobuf::libprotobuf)
 
 add_executable(raftperf-braft-server
-  server/main.cc server/options.cc server/replica.cc server/services.cc server/snapshot_file.cc)
+  server/groups.cc server/main.cc server/options.cc server/replica.cc server/services.cc
+  server/snapshot_file.cc)
 target_link_libraries(raftperf-braft-server PRIVATE
   raftperf_server_command_line raftperf_common raftperf_wire raftperf_braft_messages braft::braft)
 raftperf_system(braft TARGETS raftperf-braft-server)

@@ -28,7 +28,8 @@ Reply to_reply(const Frame& frame) {
     case Status::kOk:
       if (frame.kind == Kind::kStatus) {
         reply.node_status = get_node_status(frame.body);
-      } else if (frame.kind == Kind::kAppliedWrites || frame.kind == Kind::kGetValue) {
+      } else if (frame.kind == Kind::kAppliedWrites || frame.kind == Kind::kGetValue ||
+                 frame.kind == Kind::kGroups || frame.kind == Kind::kGroupWrites) {
         reply.page = as_text(frame.body);
       } else if (frame.kind == Kind::kMembers) {
         reply.members = Members::read(frame.body);
@@ -63,14 +64,14 @@ Result<Client> Client::connect(const net::Endpoint& endpoint, Timeout timeout) {
 
 Result<void> Client::say_hello(TimePoint deadline) {
   std::array<std::byte, kHelloRequestSize> body;
-  wire::put(body.data(), HelloRequest{.version_max = kStoreVersion});
+  wire::put(body.data(), HelloRequest{.version_max = kGroupsVersion});
   TRY_ASSIGN(const auto reply, exchange(Kind::kHello, body, deadline));
   if (reply.status != Status::kOk) {
     const auto text = reply.status == Status::kError ? as_text(reply.body) : std::string_view{};
     return give_up(fmt::format("hello was answered {}: {}", to_string(reply.status), text));
   }
   hello_ = get_hello_reply(reply.body);
-  if (hello_.version < kVersion || hello_.version > kStoreVersion) {
+  if (hello_.version < kVersion || hello_.version > kGroupsVersion) {
     return give_up(
         fmt::format("the server chose version {}, which was not offered", hello_.version));
   }
@@ -129,6 +130,23 @@ Result<Reply> Client::get_value(std::uint64_t key, Timeout timeout) {
 Result<Reply> Client::delay_apply(std::chrono::nanoseconds delay, Timeout timeout) {
   const auto body = static_cast<std::uint64_t>(delay.count());
   return call(Kind::kDelayApply, std::as_bytes(std::span(&body, 1)), timeout);
+}
+
+Result<Reply> Client::groups(Timeout timeout) { return call(Kind::kGroups, {}, timeout); }
+
+Result<Reply> Client::start_groups(std::uint32_t count, std::uint32_t active, Timeout timeout) {
+  const std::array body{count, active};
+  return call(Kind::kStartGroups, std::as_bytes(std::span(body)), timeout);
+}
+
+Result<Reply> Client::spread_groups(Timeout timeout) {
+  return call(Kind::kSpreadGroups, {}, timeout);
+}
+
+Result<Reply> Client::group_writes(std::uint64_t stream, std::uint64_t from, std::uint64_t group,
+                                   Timeout timeout) {
+  const std::array body{stream, from, group};
+  return call(Kind::kGroupWrites, std::as_bytes(std::span(body)), timeout);
 }
 
 Result<Reply> Client::call(Kind kind, std::span<const std::byte> body, Timeout timeout) {

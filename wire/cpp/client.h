@@ -23,7 +23,7 @@ struct Reply {
   std::int32_t hint = kNoNode;  ///< Of not_leader.
   std::string error_text;       ///< Of error.
   NodeStatus node_status;       ///< Of status.
-  std::string page{};           ///< The body of applied_writes or get_value.
+  std::string page{};           ///< The body of applied_writes, get_value, groups or group_writes.
   Members members{};
 };
 
@@ -61,6 +61,12 @@ class Client {
   Result<Reply> put(std::uint64_t key, std::span<const std::byte> value, Timeout timeout);
   Result<Reply> get_value(std::uint64_t key, Timeout timeout);
   Result<Reply> delay_apply(std::chrono::nanoseconds delay, Timeout timeout);
+  /// REQUIRES, as the next three: the server speaks `kGroupsVersion`.
+  Result<Reply> groups(Timeout timeout);
+  Result<Reply> start_groups(std::uint32_t count, std::uint32_t active, Timeout timeout);
+  Result<Reply> spread_groups(Timeout timeout);
+  Result<Reply> group_writes(std::uint64_t stream, std::uint64_t from, std::uint64_t group,
+                             Timeout timeout);
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;

@@ -29,9 +29,12 @@ bool request_body_fits(Kind kind, std::size_t length) noexcept {
     case Kind::kGet:
     case Kind::kGetValue:
     case Kind::kDelayApply:
+    case Kind::kStartGroups:
       return length == 8;
     case Kind::kStatus:
     case Kind::kMembers:
+    case Kind::kGroups:
+    case Kind::kSpreadGroups:
       return length == 0;
     case Kind::kChangeMembers:
       return length >= 16 && length <= 520 && length % 8 == 0;
@@ -39,6 +42,8 @@ bool request_body_fits(Kind kind, std::size_t length) noexcept {
       return length == 4;
     case Kind::kAppliedWrites:
       return length == 16;
+    case Kind::kGroupWrites:
+      return length == 24;
   }
   return false;
 }
@@ -59,10 +64,15 @@ bool ok_reply_body_fits(Kind kind, std::size_t length) noexcept {
       return length == kNodeStatusSize;
     case Kind::kTransferLeader:
     case Kind::kChangeMembers:
+    case Kind::kStartGroups:
+    case Kind::kSpreadGroups:
       return length == 0;
+    case Kind::kGroups:
+      return length > 8;
     case Kind::kMembers:
       return length % 16 == 8;
     case Kind::kAppliedWrites:
+    case Kind::kGroupWrites:
       return length >= 32 && length % 16 == 0;
   }
   return false;
@@ -117,9 +127,10 @@ std::uint64_t hash(std::uint64_t kind, std::span<const std::byte> bytes) noexcep
 }  // namespace
 
 std::string_view to_string(Kind kind) noexcept {
-  return enum_name(kind, {"unknown", "hello", "append", "compare_and_set", "get", "status",
-                          "transfer_leader", "applied_writes", "members", "change_members", "put",
-                          "get_value", "delay_apply"});  // from 1
+  return enum_name(
+      kind, {"unknown", "hello", "append", "compare_and_set", "get", "status", "transfer_leader",
+             "applied_writes", "members", "change_members", "put", "get_value", "delay_apply",
+             "groups", "start_groups", "spread_groups", "group_writes"});  // from 1
 }
 
 std::string_view to_string(Status status) noexcept {
@@ -145,7 +156,7 @@ Parsed parse_frame(std::span<const std::byte> buffer) noexcept {
   }
   const bool is_reply = (kind_byte & 0x80U) != 0;
   const auto kind = static_cast<Kind>(kind_byte & 0x7FU);
-  if (kind < Kind::kHello || kind > Kind::kDelayApply) {
+  if (kind < Kind::kHello || kind > Kind::kGroupWrites) {
     return malformed("unknown kind");
   }
   if (status_byte > static_cast<std::uint8_t>(Status::kError)) {

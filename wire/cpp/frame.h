@@ -19,6 +19,8 @@ inline constexpr std::uint16_t kLedgerVersion = 2;
 inline constexpr std::uint16_t kMembersVersion = 3;
 /// The version that adds the requests put, get_value and delay_apply.
 inline constexpr std::uint16_t kStoreVersion = 4;
+/// The version that adds the requests about groups.
+inline constexpr std::uint16_t kGroupsVersion = 5;
 inline constexpr std::uint64_t kMagic = 0x4552495754464152;
 inline constexpr std::size_t kHeaderSize = 16;
 inline constexpr std::uint32_t kKeySize = 8;
@@ -45,6 +47,10 @@ enum class Kind : std::uint8_t {
   kPut = 10,
   kGetValue = 11,
   kDelayApply = 12,
+  kGroups = 13,
+  kStartGroups = 14,
+  kSpreadGroups = 15,
+  kGroupWrites = 16,
 };
 
 /// The first version that has it.
@@ -52,7 +58,8 @@ constexpr std::uint16_t version_of(Kind kind) noexcept {
   return kind < Kind::kAppliedWrites ? kVersion
          : kind < Kind::kMembers     ? kLedgerVersion
          : kind < Kind::kPut         ? kMembersVersion
-                                     : kStoreVersion;
+         : kind < Kind::kGroups      ? kStoreVersion
+                                     : kGroupsVersion;
 }
 
 enum class Status : std::uint8_t {

@@ -7,15 +7,21 @@
 
 namespace raftperf::wire {
 
-void Ledger::record(std::span<const std::byte> payload, std::uint64_t mix) {
+std::optional<std::uint64_t> write_number(std::span<const std::byte> payload) noexcept {
   if (payload.size() < kIdentitySize) {
-    return;
+    return std::nullopt;
   }
   const auto id = load<std::uint64_t>(payload.data());
   const auto number = load<std::uint64_t>(payload.data() + sizeof id);
-  if (id >> 32U != kStreamTag || number >= kWriteNumberEnd) {
+  return id >> 32U == kStreamTag && number < kWriteNumberEnd ? std::optional(number) : std::nullopt;
+}
+
+void Ledger::record(std::span<const std::byte> payload, std::uint64_t mix) {
+  const auto number = write_number(payload);
+  if (!number) {
     return;
   }
+  const auto id = load<std::uint64_t>(payload.data());
   auto stream = std::ranges::find(streams_, id, &Stream::id);
   if (stream == streams_.end()) {
     if (++streams_begun_ > kStreamsKept) {
@@ -26,7 +32,10 @@ void Ledger::record(std::span<const std::byte> payload, std::uint64_t mix) {
   const std::uint64_t product = (stream->chain ^ mix) * 0x9E3779B97F4A7C15;
   stream->chain = product ^ (product >> 32U);
   ++stream->write_count;
-  stream->numbers.add(number);
+  stream->numbers.add(active_groups_ == 1
+                          ? *number
+                          : *number % active_groups_ * (kWriteNumberEnd / active_groups_) +
+                                *number / active_groups_);
 }
 
 void Ledger::Stream::put(std::vector<std::uint64_t>& words, std::uint64_t from,

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -19,12 +20,18 @@ inline constexpr std::uint64_t kWriteNumberEnd = std::uint64_t{1} << 62U;
 inline constexpr std::uint64_t kStreamsKept = 4;
 inline constexpr std::uint64_t kRunsPerPage = 4096;
 
+/// The number of a write whose payload has an identity.
+std::optional<std::uint64_t> write_number(std::span<const std::byte> payload) noexcept;
+
 /// Records which identified writes a replica has applied, and in what order (SPEC.md section 7).
 /// Not thread-safe.
 class Ledger {
  public:
   /// Ignores a payload without an identity. `mix` is what the append adds to the checksum.
   void record(std::span<const std::byte> payload, std::uint64_t mix);
+
+  /// Later numbers are listed as SPEC.md section 12 says. No snapshot holds this.
+  void set_active_groups(std::uint32_t count) noexcept { active_groups_ = count; }
 
   /// The reply to the body of a request of kind applied_writes.
   [[nodiscard]] std::vector<std::uint64_t> page(std::span<const std::byte> request) const;
@@ -43,6 +50,7 @@ class Ledger {
     void put(std::vector<std::uint64_t>& words, std::uint64_t from, std::uint64_t limit) const;
   };
 
+  std::uint64_t active_groups_ = 1;
   std::uint64_t streams_begun_ = 0;
   std::vector<Stream> streams_;  ///< The newest first.
 };

@@ -41,7 +41,8 @@ void append_stored_value(std::vector<std::byte>& out, std::uint64_t correlation_
 }
 
 void append_done(std::vector<std::byte>& out, ReplyTo to) {
-  CHECK(to.kind == Kind::kTransferLeader || to.kind == Kind::kChangeMembers);
+  CHECK(to.kind == Kind::kTransferLeader || to.kind == Kind::kChangeMembers ||
+        to.kind == Kind::kStartGroups || to.kind == Kind::kSpreadGroups);
   append_frame(out, to, Status::kOk, 0);
 }
 
@@ -74,16 +75,19 @@ void append_node_status(std::vector<std::byte>& out, std::uint64_t correlation_i
 
 void append_applied_writes(std::vector<std::byte>& out, std::uint64_t correlation_id,
                            std::span<const std::uint64_t> page) {
-  const ReplyTo to{.kind = Kind::kAppliedWrites, .correlation_id = correlation_id};
-  std::ranges::copy(std::as_bytes(page), append_frame(out, to, Status::kOk, page.size_bytes()));
+  append_body(out, {.kind = Kind::kAppliedWrites, .correlation_id = correlation_id},
+              std::as_bytes(page));
+}
+
+void append_body(std::vector<std::byte>& out, ReplyTo to, std::span<const std::byte> body) {
+  std::ranges::copy(body, append_frame(out, to, Status::kOk, body.size()));
 }
 
 void append_members(std::vector<std::byte>& out, std::uint64_t correlation_id,
                     const Members& members) {
   const ReplyTo to{.kind = Kind::kMembers, .correlation_id = correlation_id};
   const std::vector<std::uint64_t> words = members.body();
-  const auto body = std::as_bytes(std::span(words));
-  std::ranges::copy(body, append_frame(out, to, Status::kOk, body.size()));
+  append_body(out, to, std::as_bytes(std::span(words)));
 }
 
 void append_hello(std::vector<std::byte>& out, std::uint64_t correlation_id,

@@ -34,7 +34,7 @@ void append_value(std::vector<std::byte>& out, ReplyTo to, std::uint64_t value);
 void append_stored_value(std::vector<std::byte>& out, std::uint64_t correlation_id,
                          std::span<const std::byte> value);
 
-/// ok without a body. REQUIRES: kind transfer_leader or change_members.
+/// ok without a body. REQUIRES: a kind whose reply has none.
 void append_done(std::vector<std::byte>& out, ReplyTo to);
 
 /// mismatch with the value that stands. REQUIRES: kind compare_and_set.
@@ -47,6 +47,9 @@ void append_busy(std::vector<std::byte>& out, ReplyTo to);
 
 /// error; a text longer than kErrorTextMax is cut between two UTF-8 characters.
 void append_error(std::vector<std::byte>& out, ReplyTo to, std::string_view text);
+
+/// ok with these bytes. REQUIRES: they fit the kind.
+void append_body(std::vector<std::byte>& out, ReplyTo to, std::span<const std::byte> body);
 
 void append_node_status(std::vector<std::byte>& out, std::uint64_t correlation_id,
                         const NodeStatus& status);

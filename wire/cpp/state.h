@@ -78,6 +78,8 @@ class State {
   [[nodiscard]] std::uint64_t operation_count() const noexcept { return operation_count_; }
   [[nodiscard]] std::uint64_t checksum() const noexcept { return checksum_; }
   [[nodiscard]] const Ledger& ledger() const noexcept { return ledger_; }
+  /// As in `Ledger`. A restore resets it.
+  void set_active_groups(std::uint32_t count) noexcept { ledger_.set_active_groups(count); }
   [[nodiscard]] std::size_t key_count() const noexcept { return values_.size(); }
   [[nodiscard]] std::size_t stored_key_count() const noexcept { return store_.key_count(); }
 

@@ -16,7 +16,7 @@ func (e Entry) kind() kind { return kind(e.Data[4]) }
 func (s *Server) Apply(entries []Entry) {
 	for ; len(entries) > 0 && s.delay.perWrite() > 0; entries = entries[1:] {
 		if next := entries[0]; len(next.Data) > 0 && !next.kind().isRead() {
-			s.delay.wait()
+			s.delay.wait(&s.overslept)
 		}
 		s.applyNow(entries[:1])
 	}
@@ -26,6 +26,7 @@ func (s *Server) Apply(entries []Entry) {
 func (s *Server) applyNow(entries []Entry) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	s.state.ledger.activeGroups = uint64(s.activeGroups)
 	for _, entry := range entries {
 		s.appliedIndex = entry.Index
 		if len(entry.Data) == 0 {

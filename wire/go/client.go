@@ -51,6 +51,7 @@ func (s *Server) serveClient(c *client) {
 // receive returns when nothing more comes.
 func (s *Server) receive(c *client) {
 	input := make([]byte, inputSize)
+	var batches batches
 	for filled := 0; ; {
 		if filled == len(input) { // a frame larger than it
 			input = append(input, make([]byte, growth(len(input)))...)
@@ -60,10 +61,8 @@ func (s *Server) receive(c *client) {
 			return
 		}
 		filled += count
-		used, entries := s.consume(c, input[:filled])
-		if len(entries) > 0 {
-			s.raft.Propose(entries)
-		}
+		used := s.consume(c, input[:filled], &batches)
+		batches.propose()
 		if used > 0 {
 			filled = copy(input, input[used:filled])
 		}
@@ -125,6 +124,10 @@ func (c *client) reply(output []byte) {
 		c.changed.Broadcast()
 	}
 	c.output = output
+}
+
+func (c *client) replyWith(to request, body []byte) {
+	c.reply(append(appendHeader(c.output, to.kind, to.id, statusOK, len(body)), body...))
 }
 
 // addBody completes a reply. It does not copy a large body, which must therefore never change.

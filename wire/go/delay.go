@@ -22,7 +22,6 @@ type applyDelay struct {
 	fixed         time.Duration
 	injected      atomic.Int64
 	delayedWrites atomic.Uint64
-	overslept     time.Duration // deducted from the next waits; only the applying goroutine uses it
 }
 
 // inject serves delay_apply, and returns the value for its reply.
@@ -36,18 +35,18 @@ func (d *applyDelay) inject(nanoseconds uint64) (delayedWrites uint64) {
 
 func (d *applyDelay) perWrite() time.Duration { return d.fixed + time.Duration(d.injected.Load()) }
 
-// wait blocks for one write.
-func (d *applyDelay) wait() {
+// wait blocks for one write. What it sleeps too long is deducted from the caller's next waits.
+func (d *applyDelay) wait(overslept *time.Duration) {
 	if d.injected.Load() > 0 {
 		d.delayedWrites.Add(1)
 	}
-	start := time.Now().Add(-d.overslept)
-	remaining := d.perWrite() - d.overslept
+	start := time.Now().Add(-*overslept)
+	remaining := d.perWrite() - *overslept
 	for ; remaining > 0; remaining = d.perWrite() - time.Since(start) {
 		sleepUpTo(remaining)
 	}
-	if d.overslept = -remaining; d.overslept > oversleptMax {
-		d.overslept = oversleptMax
+	if *overslept = -remaining; *overslept > oversleptMax {
+		*overslept = oversleptMax
 	}
 }
 

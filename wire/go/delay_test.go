@@ -36,21 +36,21 @@ func TestADelayedBatchLeavesTheServerResponsiveAndEndsWithTheDelay(t *testing.T)
 }
 
 func TestTheFixedAndInjectedDelaysAddUp(t *testing.T) {
-	d := applyDelay{fixed: 300 * time.Microsecond}
+	d, overslept := applyDelay{fixed: 300 * time.Microsecond}, time.Duration(0)
 	d.inject(200_000)
 	start := time.Now()
 	for i := 0; i < 20; i++ {
-		d.wait()
+		d.wait(&overslept)
 	}
-	if elapsed := time.Since(start); elapsed < 10*time.Millisecond || d.overslept > oversleptMax {
-		t.Errorf("20 writes took %v, and overslept %v", elapsed, d.overslept)
+	if elapsed := time.Since(start); elapsed < 10*time.Millisecond || overslept > oversleptMax {
+		t.Errorf("20 writes took %v, and overslept %v", elapsed, overslept)
 	}
 }
 
 func TestOversleepingIsDeductedFromTheNextWrite(t *testing.T) {
-	d := applyDelay{fixed: time.Millisecond, overslept: 3 * time.Millisecond}
-	d.wait()
-	if d.overslept != 2*time.Millisecond || d.delayedWrites.Load() != 0 {
-		t.Errorf("%v remain, and %d writes count as delayed by delay_apply", d.overslept, d.delayedWrites.Load())
+	d, overslept := applyDelay{fixed: time.Millisecond}, 3*time.Millisecond
+	d.wait(&overslept)
+	if overslept != 2*time.Millisecond || d.delayedWrites.Load() != 0 {
+		t.Errorf("%v remain, and %d writes count as delayed by delay_apply", overslept, d.delayedWrites.Load())
 	}
 }

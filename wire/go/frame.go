@@ -12,7 +12,7 @@ import (
 
 const (
 	magic        = 0x4552495754464152
-	versionMax   = 4
+	versionMax   = 5
 	headerSize   = 16
 	bodyMax      = 16<<20 + keySize
 	errorTextMax = 1024
@@ -33,6 +33,10 @@ const (
 	kindPut
 	kindGetValue
 	kindDelayApply
+	kindGroups
+	kindStartGroups
+	kindSpreadGroups
+	kindGroupWrites
 )
 
 func (k kind) isRead() bool { return k == kindGet || k == kindGetValue }
@@ -86,6 +90,7 @@ type request struct {
 var requestBodySizes = [...]uint32{
 	kindHello: 12, kindCompareAndSet: 24, kindGet: 8, kindStatus: 0, kindTransferLeader: 4,
 	kindAppliedWrites: 16, kindMembers: 0, kindGetValue: keySize, kindDelayApply: 8,
+	kindGroups: 0, kindStartGroups: 8, kindSpreadGroups: 0, kindGroupWrites: 24,
 }
 
 func (k kind) takes(length uint32) bool {
@@ -116,7 +121,7 @@ func parse(input []byte, isFirst bool) (frame request, size int, err error) {
 		return frame, 0, errors.New("reserved field is not 0")
 	case frame.kind&0x80 != 0:
 		return frame, 0, errors.New("a reply from a client")
-	case frame.kind < kindHello || frame.kind > kindDelayApply:
+	case frame.kind < kindHello || frame.kind > kindGroupWrites:
 		return frame, 0, errors.New("unknown kind")
 	case input[5] != 0:
 		return frame, 0, errors.New("a request with a status")

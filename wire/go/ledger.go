@@ -19,6 +19,7 @@ const (
 type ledger struct {
 	streamsBegun uint64
 	streams      [streamsKept]stream // the newest first; an unused one has id 0
+	activeGroups uint64              // above 1, numbers are listed as SPEC.md, section 12 says
 }
 
 type stream struct {
@@ -27,14 +28,22 @@ type stream struct {
 	compactSize           int      // of both lists after the last compaction
 }
 
+func identityOf(payload []byte) (stream, number uint64, ok bool) {
+	if len(payload) < identitySize {
+		return 0, 0, false
+	}
+	stream, number = little.Uint64(payload), little.Uint64(payload[8:])
+	return stream, number, stream>>32 == streamTag && number < writeNumberEnd
+}
+
 // record ignores a payload without an identity. The mix is what the write adds to the checksum.
 func (l *ledger) record(payload []byte, mix uint64) {
-	if len(payload) < identitySize {
+	id, number, ok := identityOf(payload)
+	if !ok {
 		return
 	}
-	id, number := little.Uint64(payload), little.Uint64(payload[8:])
-	if id>>32 != streamTag || number >= writeNumberEnd {
-		return
+	if active := l.activeGroups; active > 1 {
+		number = number%active*(writeNumberEnd/active) + number/active
 	}
 	s := l.find(id)
 	if s == nil {

@@ -79,14 +79,18 @@ func Run(system string, start func(*Server, Options) (Raft, error), moreModes ..
 	if err := os.MkdirAll(options.Dir, 0o755); err != nil {
 		fail(1, err)
 	}
-	server := newServer(options.Node, len(options.Nodes), *runToken, *pendingMax)
+	server := NewServer(options.Node, len(options.Nodes), *runToken, *pendingMax)
 	server.readMode, server.delay.fixed = options.ReadMode, options.ApplyTime
+	if err := server.readGroupCounts(options); err != nil {
+		fail(1, err)
+	}
 	if server.raft, err = start(server, options); err != nil {
 		fail(1, err)
 	}
 	say(os.Stdout, "ready", "system", system, "node", options.Node, "client", listener.Addr().String(),
 		"raft", options.Nodes[options.Node], "pid", os.Getpid(), "run_token", *runToken)
 	go server.serve(listener)
+	go server.startWantedGroups()
 
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)

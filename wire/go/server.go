@@ -32,47 +32,65 @@ type Raft interface {
 // ErrNotLeader is an error for Raft.Confirm.
 var ErrNotLeader = errors.New("this node does not lead")
 
-// Server is the state machine and what clients see of it.
+// Server is the state machine of one group, and what clients see of it.
 //
 // A log entry is the request's frame with a ticket in place of its correlation id. Tickets are
 // counted from a random start, so that a node finds its own clients' entries among the committed ones.
 type Server struct {
+	*host
+	raft      Raft
+	overslept time.Duration // only the applying goroutine uses it
+
+	// The host's mutex guards these.
+	state        state
+	appliedIndex uint64
+	reads        []read // not yet with Raft.Confirm
+	readsCame    sync.Cond
+}
+
+// host is what the groups of a process share. The first group's Server serves the connections.
+type host struct {
 	node, nodeCount int
 	runToken        uint64
 	pendingMax      int // requests without an answer above which clients are told busy
 	readMode        ReadMode
 	delay           applyDelay
-	raft            Raft
 
-	mutex        sync.Mutex // guards all that follows, and the clients' fields
-	changed      sync.Cond  // pending, clients
-	state        state
-	appliedIndex uint64
-	lastTicket   uint64
-	pending      map[uint64]pendingRequest
-	reads        []read // not yet with Raft.Confirm
-	readsCame    sync.Cond
-	clients      map[*client]struct{}
-	isStopping   bool
+	mutex      sync.Mutex // guards all that follows, and the clients' fields
+	changed    sync.Cond  // pending, clients
+	lastTicket uint64
+	pending    map[uint64]pendingRequest
+	clients    map[*client]struct{}
+	isStopping bool
+	groupSet
 }
 
 type pendingRequest struct {
-	from *client
-	kind kind
-	id   uint64
+	from  *client
+	group *Server
+	kind  kind
+	id    uint64
 }
 
-func newServer(node, nodeCount int, runToken uint64, pendingMax int) *Server {
+// NewServer returns the first group of a node that serves nobody yet. Only tests need it.
+func NewServer(node, nodeCount int, runToken uint64, pendingMax int) *Server {
 	var start [8]byte
 	if _, err := rand.Read(start[:]); err != nil {
 		panic(err)
 	}
-	s := &Server{
+	h := &host{
 		node: node, nodeCount: nodeCount, runToken: runToken, pendingMax: pendingMax,
-		state: state{values: map[uint64]uint64{}}, lastTicket: little.Uint64(start[:]),
-		pending: map[uint64]pendingRequest{}, clients: map[*client]struct{}{},
+		lastTicket: little.Uint64(start[:]),
+		pending:    map[uint64]pendingRequest{}, clients: map[*client]struct{}{},
 	}
-	s.changed.L, s.readsCame.L = &s.mutex, &s.mutex
+	h.changed.L = &h.mutex
+	h.groupSet = groupSet{groups: []*Server{h.newGroup()}, wantedGroups: 1, activeGroups: 1}
+	return h.groups[0]
+}
+
+func (h *host) newGroup() *Server {
+	s := &Server{host: h, state: state{values: map[uint64]uint64{}}}
+	s.readsCame.L = &h.mutex
 	return s
 }
 
@@ -98,14 +116,14 @@ func (s *Server) serve(listener net.Listener) {
 }
 
 // consume answers or takes up all whole frames of input. It returns how many bytes they have,
-// and the entries that are to be proposed.
-func (s *Server) consume(c *client, input []byte) (used int, entries [][]byte) {
+// and adds the entries that are to be proposed to batches.
+func (s *Server) consume(c *client, input []byte, batches *batches) (used int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for c.unsent() > outputMax && !c.isClosing {
 		c.changed.Wait()
 	}
-	status := s.status()
+	status := s.nodeRole()
 	var log []byte // of all entries, which the library keeps and drops at about the same time
 	for !c.isClosing {
 		frame, size, err := parse(input[used:], !c.isGreeted)
@@ -115,32 +133,33 @@ func (s *Server) consume(c *client, input []byte) (used int, entries [][]byte) {
 			break
 		}
 		if size == 0 {
-			return used, entries
+			return used
 		}
-		if ticket := s.handle(c, frame, &status); ticket != 0 {
+		if group := s.handle(c, frame, &status); group != nil {
 			if log == nil {
 				log = make([]byte, 0, len(input)-used)
 			}
 			start := len(log)
 			log = append(log, input[used:used+size]...)
-			little.PutUint64(log[start+8:], ticket)
-			entries = append(entries, log[start:len(log):len(log)])
+			little.PutUint64(log[start+8:], s.lastTicket)
+			batches.add(group, log[start:len(log):len(log)])
 		}
 		used += size
 	}
-	return len(input), entries
+	return len(input)
 }
 
-// handle answers a request, or returns the ticket of one that goes into the log.
-func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
+// handle answers a request, or returns the group into whose log it goes with the last ticket.
+func (s *Server) handle(c *client, frame request, status *NodeStatus) *Server {
 	switch frame.kind {
 	case kindHello:
 		s.greet(c, frame)
 	case kindStatus:
-		c.reply(appendNodeStatus(c.output, frame.id, *status))
+		c.reply(appendNodeStatus(c.output, frame.id, s.status()))
 	case kindAppliedWrites:
-		page := s.state.ledger.page(frame.body)
-		c.reply(append(appendHeader(c.output, frame.kind, frame.id, statusOK, len(page)), page...))
+		c.replyWith(frame, s.state.ledger.page(frame.body))
+	case kindGroups, kindStartGroups, kindSpreadGroups, kindGroupWrites:
+		s.serveGroups(c, frame)
 	case kindTransferLeader:
 		s.transfer(c, frame, status)
 	case kindMembers, kindChangeMembers:
@@ -148,24 +167,26 @@ func (s *Server) handle(c *client, frame request, status *NodeStatus) uint64 {
 	case kindDelayApply:
 		c.reply(appendValue(c.output, frame.kind, frame.id, statusOK, s.delay.inject(little.Uint64(frame.body))))
 	default:
-		if (status.Role != Leader && !s.servesAsFollower(frame.kind, status)) || s.isStopping {
+		if (status.Role != Leader && !s.servesAsFollower(frame.kind, status)) || s.isStopping ||
+			len(s.groups) < s.activeGroups {
 			c.reply(appendNotLeader(c.output, frame.kind, frame.id, s.hint(status)))
-			return 0
+			return nil
 		}
 		if len(s.pending) >= s.pendingMax {
 			c.reply(appendHeader(c.output, frame.kind, frame.id, statusBusy, 0))
-			return 0
+			return nil
 		}
 		s.lastTicket++
-		s.pending[s.lastTicket] = pendingRequest{c, frame.kind, frame.id}
+		group := s.route(frame)
+		s.pending[s.lastTicket] = pendingRequest{c, group, frame.kind, frame.id}
 		c.pending++
 		if !s.bypassesLog(frame.kind) {
-			return s.lastTicket
+			return group
 		}
-		s.reads = append(s.reads, read{s.lastTicket, little.Uint64(frame.body)})
-		s.readsCame.Signal()
+		group.reads = append(group.reads, read{s.lastTicket, little.Uint64(frame.body)})
+		group.readsCame.Signal()
 	}
-	return 0
+	return nil
 }
 
 func (s *Server) greet(c *client, frame request) {
@@ -208,11 +229,18 @@ func (s *Server) hint(status *NodeStatus) int {
 	return status.Leader
 }
 
+// status has the sums over the active groups.
 func (s *Server) status() NodeStatus {
-	status := s.raft.Status()
+	status := s.nodeRole()
 	status.Node, status.RunToken = s.node, s.runToken
-	status.AppliedIndex = s.appliedIndex
-	status.OperationCount, status.Checksum = s.state.operationCount, s.state.checksum
+	for i, group := range s.startedActiveGroups() {
+		if i > 0 {
+			status.CommitIndex += group.raft.Status().CommitIndex
+		}
+		status.AppliedIndex += group.appliedIndex
+		status.OperationCount += group.state.operationCount
+		status.Checksum += group.state.checksum
+	}
 	return status
 }
 
@@ -242,7 +270,7 @@ func (s *Server) Refuse(entries ...[]byte) {
 
 func (s *Server) refuse(ticket uint64) {
 	if request, ok := s.take(ticket); ok {
-		status := s.raft.Status()
+		status := s.groups[0].raft.Status()
 		c := request.from
 		c.reply(appendNotLeader(c.output, request.kind, request.id, s.hint(&status)))
 	}
@@ -260,14 +288,14 @@ func (s *Server) Abandon(entries ...[]byte) {
 	s.abandon(tickets)
 }
 
-// AbandonAll abandons every open entry: this node lost its leadership, and another one decides
+// AbandonAll abandons every open entry of the group: this node lost its leadership, and another one decides
 // about them.
 func (s *Server) AbandonAll() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	var tickets []uint64
 	for ticket, request := range s.pending {
-		if !s.bypassesLog(request.kind) {
+		if request.group == s && !s.bypassesLog(request.kind) {
 			tickets = append(tickets, ticket)
 		}
 	}

@@ -54,7 +54,7 @@ func connect(t *testing.T, raft *fakeRaft, mode ReadMode) *session {
 	}
 	t.Cleanup(func() { listener.Close() })
 	raft.proposed = make(chan []byte, 16)
-	s := &session{T: t, server: newServer(0, 3, 0, 16), raft: raft}
+	s := &session{T: t, server: NewServer(0, 3, 0, 16), raft: raft}
 	s.server.raft, s.server.readMode = raft, mode
 	go s.server.serve(listener)
 	if s.connection, err = net.Dial("tcp", listener.Addr().String()); err != nil {
@@ -174,7 +174,7 @@ func TestTheStoreHasTheVectors(t *testing.T) {
 
 func TestTheLargestValueIsReadBackBetweenSmallReplies(t *testing.T) {
 	s := connect(t, leader(), ReadIndex)
-	if version, limit := little.Uint16(s.hello), little.Uint32(s.hello[16:]); version != 4 || limit != 16<<20+8 {
+	if version, limit := little.Uint16(s.hello), little.Uint32(s.hello[16:]); version != 5 || limit != 16<<20+8 {
 		t.Errorf("version %d, bodies up to %d", version, limit)
 	}
 	values := [][]byte{bytes.Repeat([]byte("0123456789abcdef"), 1<<20), []byte("small")}

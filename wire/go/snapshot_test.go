@@ -48,7 +48,8 @@ func TestASnapshotRestoresEverySection(t *testing.T) {
 
 func TestASnapshotOfTheWrongLengthLeavesTheStateAlone(t *testing.T) {
 	snapshot := stateWithEverySection().view(13).bytes()
-	s := &Server{appliedIndex: 5}
+	s := NewServer(0, 1, 0, 1)
+	s.appliedIndex = 5
 	for length := range snapshot {
 		if s.Restore(snapshot[:length]) == nil {
 			t.Errorf("the first %d bytes were restored", length)

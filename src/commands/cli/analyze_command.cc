@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "analysis/group_curves.h"
 #include "analysis/scorecard.h"
 #include "base/escape.h"
 #include "base/json_text.h"
@@ -37,6 +38,7 @@ record::Json analysis_json(const report::Subject& subject,
     json["random"].push_back(*search.json);
   }
   add_to_answer(comparisons, json["answer"]);
+  add_to_answer(analysis::group_curves(subject.inputs.rows, subject.answer.target), json["answer"]);
   if (is_single_run(subject.inputs)) {
     report::add_conclusion(subject.inputs.runs.front().record, subject.answer.target, {},
                            json["run"]);

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "analysis/group_curves.h"
 #include "base/escape.h"
 #include "base/files.h"
 #include "base/json_text.h"
@@ -102,7 +103,7 @@ int print_answer(const Place& place, const sweep::SweepFolder& folder,
       page.string());
   if (const std::string next =
           report::next_command(answer, cluster::shell_word(folder.path().string()), arguments);
-      !next.empty() && !only_values) {
+      !next.empty() && !only_values && !analysis::are_about_groups(folder.rows())) {
     // As this command was typed: that works from here.
     say(stream, "next        {} {}\n", cluster::shell_word(program_invocation_name), next);
   }

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "analysis/group_curves.h"
 #include "analysis/point.h"
 #include "analysis/scorecard.h"
 #include "base/collections.h"
@@ -216,6 +217,7 @@ Json answer_and_margin(const std::vector<analysis::SweepRow>& rows, const analys
   const auto comparisons = analysis::compare_values(rows);
   Json json{{"answer", to_json(answer)}};
   add_to_answer(comparisons, json["answer"]);
+  add_to_answer(analysis::group_curves(rows, answer.target), json["answer"]);
   if (check) {
     json["margin"] = to_json(*check, check_margin(rows, *check));
   }
@@ -329,7 +331,7 @@ Result<int> SweepFrontEnd::measure(const experiment::SweepSchedule& plan,
   TRY(plan.pairs ? folder.set_baseline(plan.pairs->baseline) : Result<void>());
   const SweepOutcome outcome = plan.pairs ? run_ab(plan, progress.to_do, context, folder)
                                           : run_sweep(plan, progress.to_do, context, folder);
-  const std::size_t to_do = progress.to_do.size() + outcome.added - outcome.beyond_client;
+  const std::size_t to_do = progress.to_do.size() + outcome.added - outcome.beyond_end;
   if (!outcome.cannot_go_on.empty()) {
     say(stderr, "raftperf: {}; run the same command to resume\n", outcome.cannot_go_on);
   }

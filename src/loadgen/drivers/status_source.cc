@@ -11,11 +11,9 @@ std::string StatusSource::setting(const std::string& name) const {
 }
 
 void to_json(nlohmann::json& json, const StatusSource& source) {
-  json = {{"protocol", source.protocol},
-          {"settings", source.settings},
-          {"prefix", source.prefix},
-          {"counts", source.counts},
-          {"via_proxy", source.via_proxy}};
+  json = {{"protocol", source.protocol},   {"settings", source.settings},
+          {"prefix", source.prefix},       {"counts", source.counts},
+          {"via_proxy", source.via_proxy}, {"active_groups", source.active_groups}};
 }
 
 void from_json(const nlohmann::json& json, StatusSource& source) {
@@ -28,6 +26,7 @@ void from_json(const nlohmann::json& json, StatusSource& source) {
   json.at("prefix").get_to(source.prefix);
   json.at("counts").get_to(source.counts);
   json.at("via_proxy").get_to(source.via_proxy);
+  json.at("active_groups").get_to(source.active_groups);
 }
 
 }  // namespace raftperf::cluster

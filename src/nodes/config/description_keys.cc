@@ -57,6 +57,7 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"leader", "", "[how the leader is found and moved](#leader)"},
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
     {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
+    {"groups", "", "[whether it can run many Raft groups](#groups)"},
     {"payload_limits", "", "[the library's limits on a payload](#payload_limitsname)"},
     {"elections", "", "[how to speed up elections](#elections)"},
     {"vary", "", "[other settings that a search tries](#varyname)"},
@@ -220,6 +221,13 @@ constexpr auto kDefectKeys = std::to_array<DescriptionKey>({
     {"faults", "", "a list of kinds of fault, of which the run had one"},
     {"set", "", "a table of knobs that the run had"},
     {"nodes", "", "the number of nodes with which the cluster began"},
+});
+
+constexpr auto kGroupKeys = std::to_array<DescriptionKey>({
+    {"supported", "`true`", "`false` refuses `--groups`, as a missing table does"},
+    {"reason", "", "a clause that explains the refusal"},
+    {"set", "", "a table of knobs that replace their defaults in a run with several groups"},
+    {"heap_each", "", "a size that is added to the default of the knob `heap` for each group"},
 });
 
 constexpr auto kSnapshotKeys = std::to_array<DescriptionKey>({
@@ -433,6 +441,12 @@ The [conformance check](ADDING_A_SYSTEM.md#conformance-checks) `power-loss` pass
 written a snapshot. Without this table it can fail, but is otherwise undecided.
 )md",
      .keys = kSnapshotKeys,
+     .remarks = ""},
+    {.path = "groups",
+     .introduction = R"md(
+This table allows [`--groups`](GROUPS.md). The server must speak [version 5 of the wire protocol](../wire/SPEC.md#12-many-groups).
+)md",
+     .keys = kGroupKeys,
      .remarks = ""},
     {.path = "payload_limits.NAME",
      .introduction = R"md(

@@ -80,6 +80,18 @@ void read_snapshots(TomlReader& top, const TomlReader::Mistakes& mistakes,
   finish_table(*table, "snapshots");
 }
 
+void read_groups(TomlReader& top, const TomlReader::Mistakes& mistakes, SystemDescriptor& system) {
+  auto table = top.table("groups");
+  if (!table) {
+    return;
+  }
+  system.groups = {.is_supported = table->one_of("supported", {"true", "false"}, "true") == "true",
+                   .reason = table->text("reason", ""),
+                   .knobs = read_knob_values(*table, "set", mistakes, system),
+                   .heap_each = read_size(*table, "heap_each").value_or(0)};
+  finish_table(*table, "groups");
+}
+
 void read_payload_limits(TomlReader& top, SystemDescriptor& system) {
   auto all = top.table("payload_limits");
   if (!all) {

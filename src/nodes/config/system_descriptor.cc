@@ -434,6 +434,7 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   system.metrics = read_metrics(top, system.ports);
   system.log_patterns = read_log_patterns(top);
   read_snapshots(top, mistakes, system);
+  read_groups(top, mistakes, system);
   read_payload_limits(top, system);
   read_search_tables(top, mistakes, system);
   system.distant = read_knob_values(top, "distant", mistakes, system);

@@ -15,6 +15,7 @@
 #include <iterator>
 #include <system_error>
 
+#include "base/control_groups.h"
 #include "base/files.h"
 #include "base/units.h"
 #include "host/proc.h"
@@ -133,7 +134,7 @@ std::map<std::string, std::uint64_t> free_bytes_here() {
   std::ifstream meminfo("/proc/meminfo");
   for (std::string word; meminfo >> word;) {
     if (std::uint64_t kibibytes = 0; word == "MemAvailable:" && meminfo >> kibibytes) {
-      free["memory"] = kibibytes * 1024;
+      free["memory"] = std::min(kibibytes * 1024, memory_below_limit().value_or(kibibytes * 1024));
     }
   }
   return free;

@@ -25,6 +25,7 @@
 #include "host/node_log.h"
 #include "host/plain_numbers.h"
 #include "host/ports.h"
+#include "host/room.h"
 #include "host/thread_states.h"
 #include "host/traffic.h"
 #include "host/usage.h"
@@ -350,6 +351,9 @@ class Keeper {
   }
 
   std::string answer_to(std::string_view request) {
+    if (request == "room") {
+      return process_ ? room_text(members()) : "not running";
+    }
     if (request == "usage" || request == "traffic") {
       return !process_ ? "not running" : request == "usage" ? usage_text() : traffic_text();
     }

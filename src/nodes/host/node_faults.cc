@@ -125,6 +125,13 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
       return syncs_->delayed_calls() - before;
     });
   }
+  if (verb == "limit-syncs" && amount > 0 && syncs_) {
+    syncs_->set_concurrency(static_cast<std::uint64_t>(amount));
+    return Undo([this] {
+      syncs_->set_concurrency(0);
+      return std::uint64_t{0};
+    });
+  }
   if ((verb == "count-syncs" || verb == "time-syncs" || verb == "count-retries") && syncs_) {
     const auto total = verb == "count-syncs"  ? &SyncDelay::delayed_calls
                        : verb == "time-syncs" ? &SyncDelay::held_ns

@@ -25,6 +25,7 @@
 #include "host/failed_syncs.h"
 #include "host/poll_until.h"
 #include "host/seccomp_notification.h"
+#include "host/sync_queue.h"
 
 namespace raftperf::cluster {
 namespace {
@@ -192,6 +193,7 @@ struct SyncDelay::Calls {
   std::multimap<Clock::time_point, Held> held{};
   std::vector<std::uint64_t> trapped{};
   FailedSyncs failed{};
+  SyncQueue queue{};
 };
 
 void SyncDelay::receive(Calls& calls) {
@@ -229,7 +231,8 @@ void SyncDelay::receive(Calls& calls) {
     return respond(calls.listener, call.id, 0);
   }
   ++delayed_;
-  if (calls.held.emplace(now + delay, Calls::Held{call.id, now, trap_.is_set()})
+  const auto start = calls.queue.admit(now, delay, concurrency_);
+  if (calls.held.emplace(start + delay, Calls::Held{call.id, start, trap_.is_set()})
           ->second.is_spared) {
     trap_.begin_delay();
   }

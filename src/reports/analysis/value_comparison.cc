@@ -452,20 +452,23 @@ std::vector<std::size_t> ValueComparison::leaders() const {
 }
 
 std::vector<ValueComparison> compare_values(const std::vector<SweepRow>& rows) {
-  // What no sweep varies makes another comparison, and so does running without a log.
+  // What no sweep varies makes another comparison, and so do running without a log and other
+  // numbers of groups.
   std::map<std::pair<Conditions, bool>, std::vector<const SweepRow*>> groups;
   const std::vector<SweepRow> deciding = deciding_rows(rows);
   for (const SweepRow& row : deciding) {
     if (row.repeat && row.trial.empty() && !row.has_fault_event() && row.rates.empty()) {
-      const Conditions fixed{.system = row.system,
-                             .durability = row.durability == record::kNoLog ? row.durability : "",
-                             .placement = row.placement,
-                             .cluster = row.cluster,
-                             .machine = row.machine,
-                             .build = row.build,
-                             .measurement_version = row.measurement_version,
-                             .topology = row.topology,
-                             .node_machines = row.node_machines};
+      const Conditions fixed{
+          .system = row.system,
+          .durability = row.durability == record::kNoLog ? row.durability : "",
+          .placement = row.placement,
+          .cluster = row.cluster,
+          .machine = row.machine,
+          .build = row.build,
+          .variant = fmt::format("{} {}", row.groups.value_or(1), row.active_groups.value_or(1)),
+          .measurement_version = row.measurement_version,
+          .topology = row.topology,
+          .node_machines = row.node_machines};
       groups[{fixed, row.mode == "closed"}].push_back(&row);
     }
   }

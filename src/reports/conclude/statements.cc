@@ -7,6 +7,8 @@
 #include <algorithm>
 
 #include "base/escape.h"
+#include "base/numbers.h"
+#include "conclude/group_words.h"
 
 namespace raftperf::conclude {
 namespace {
@@ -123,6 +125,39 @@ void add_reads(const std::vector<SweepRow>& rows, Statements& statements) {
   }
 }
 
+void add_groups(const std::vector<SweepRow>& rows, Statements& statements) {
+  const auto counts = [](const SweepRow& row) { return std::pair(row.groups, row.active_groups); };
+  if (rows.empty() || !rows.front().groups || std::ranges::any_of(rows, [&](const SweepRow& row) {
+        return counts(row) != counts(rows.front());
+      })) {
+    return;
+  }
+  // A failover that did not end is a failure, which has its own statement.
+  const SweepRow& slowest = *std::ranges::max_element(rows, {}, &SweepRow::failover_all_s);
+  if (slowest.failover_all_s) {
+    statements.push_back(statement(
+        "mass_failover",
+        printable_text(fmt::format("{} {} of {} groups of {} lost their leader: {}",
+                                   rows.size() > 1 ? "In the slowest failover," : "At the fault,",
+                                   report::count_text(slowest.failover_groups.value_or(0)),
+                                   report::count_text(slowest.groups.value_or(0)), slowest.system,
+                                   failover_words({.fault = "",
+                                                   .half_s = slowest.failover_half_s,
+                                                   .p99_s = slowest.failover_p99_s,
+                                                   .all_s = slowest.failover_all_s})))));
+  }
+  const std::uint64_t active = rows.front().active_groups.value_or(1);
+  if (std::ranges::any_of(rows, [](const SweepRow& row) { return row.scheduled > 0U; }) &&
+      (active > 1 || !slowest.failover_all_s)) {
+    statements.push_back(statement(
+        "several_groups", fmt::format("Each node ran {} groups, and {}",
+                                      report::count_text(rows.front().groups.value_or(0)),
+                                      active == 1 ? "one was active"
+                                                  : fmt::format("one node led all {} active ones",
+                                                                report::count_text(active)))));
+  }
+}
+
 /// Adds what outranks a run's results, other than a violation.
 void add_leading(const SweepRow& row, Statements& statements) {
   const auto add = [&statements](const std::string& code, const std::string& text) -> Statement& {
@@ -165,6 +200,7 @@ Statements statements_of(const record::RunRecord& record) {
   add_leading(rows.front(), statements);
   add_unchecked(rows, statements);
   add_reads(rows, statements);
+  add_groups(rows, statements);
   add_measurement(record, statements);
   for (const record::FindingRecord& finding : record.findings) {
     if (Statement each = statement_of(finding); each.effect > Effect::kInvalid) {
@@ -190,6 +226,7 @@ Statements statements_of(const std::vector<SweepRow>& rows) {
   }
   add_unchecked(rows, statements);
   add_reads(rows, statements);
+  add_groups(rows, statements);
   const auto is_slow = [](const SweepRow& row) {
     return row.rig != RigStatus::kInvalid && row.findings.has("slow_recovery");
   };

@@ -110,9 +110,9 @@ constexpr std::array kFonts{Font{"Source Sans 3", 400, "source-sans-3-latin-400-
 constexpr std::array kLibraries{"vega.min.js", "vega-lite.min.js"};
 // They ask to go wherever the libraries go.
 constexpr std::array kLicences{"vega.licence", "vega-lite.licence"};
-constexpr std::array kCharts{"chart_parts.js", "rate_charts.js", "timeline_panels.js",
-                             "run_charts.js",  "flame_graph.js", "wait_charts.js",
-                             "figures.js"};
+constexpr std::array kCharts{"chart_parts.js",  "rate_charts.js", "timeline_panels.js",
+                             "run_charts.js",   "flame_graph.js", "wait_charts.js",
+                             "group_charts.js", "figures.js"};
 
 /// These files of the page, one after the other, each with `end` behind it.
 Result<std::string> read_parts(const fs::path& folder, std::span<const char* const> names,

@@ -16,6 +16,7 @@
 #include "report/answer.h"
 #include "report/capacity_text.h"
 #include "report/closed_loop.h"
+#include "report/group_sections.h"
 #include "report/ranking.h"
 #include "report/run_conclusion.h"
 #include "report/run_details.h"
@@ -192,7 +193,9 @@ std::vector<Section> answer_sections(const std::vector<SweepRow>& rows,
                                      const analysis::Answer& answer) {
   const ValueComparisons comparisons = analysis::compare_values(rows);
   std::vector<Section> sections;
-  if (!values_lead(comparisons, answer) && !answer.systems.empty()) {
+  if (analysis::are_about_groups(rows)) {
+    sections.push_back(groups_section(analysis::group_curves(rows, answer.target)));
+  } else if (!values_lead(comparisons, answer) && !answer.systems.empty()) {
     sections.push_back({.title = "Summary", .id = "answer", .blocks = answer_blocks(answer)});
   }
   if (!comparisons.empty()) {
@@ -208,6 +211,11 @@ bool has_only_closed_loops(const std::vector<SweepRow>& rows, const std::vector<
 
 conclude::Conclusion conclusion_of(const std::vector<SweepRow>& rows,
                                    const analysis::Answer& answer) {
+  if (analysis::are_about_groups(rows)) {
+    return conclusion_of(
+        answer.statements,
+        groups_sentence(analysis::group_curves(rows, answer.target), answer.target));
+  }
   if (const auto comparisons = analysis::compare_values(rows); values_lead(comparisons, answer)) {
     // The verdict on a margin has the ratio already.
     const bool has_verdict = std::ranges::any_of(answer.statements, [](const auto& each) {
@@ -264,6 +272,11 @@ std::vector<Section> grouped_sections(const Subject& subject) {
   for (Section& section : answer_sections(subject.inputs.rows, subject.answer)) {
     if (section.id == "answer") {
       illustrate(subject, section.blocks);
+    } else if (section.id == "groups") {
+      section.blocks.insert(
+          section.blocks.begin(),
+          {group_charts(analysis::group_curves(subject.inputs.rows, subject.answer.target),
+                        subject)});
     }
     sections.push_back(std::move(section));
   }
@@ -271,9 +284,15 @@ std::vector<Section> grouped_sections(const Subject& subject) {
     add_group(subject, sections, group, open, collapsed);
   };
   const auto add_faults = [&] {
-    add("Faults", {faults_section, linearizability_section, fault_timelines_section},
+    add("Faults",
+        {faults_section, failover_section, linearizability_section, fault_timelines_section},
         {fault_events_section});
   };
+  if (analysis::are_about_groups(subject.inputs.rows)) {  // One load shows nothing about rates.
+    add("Validity", {measured_section}, {generator_section});
+    add("Data", {}, {workload_section, environment_section, rows_section});
+    return sections;
+  }
   const bool faults_lead = sections.empty() || sections.back().id == "failures";
   if (faults_lead) {
     add_faults();
@@ -368,7 +387,8 @@ Document make_summary(const std::vector<SweepRow>& rows, const analysis::Answer&
                     {all,
                      {.title = "Fault scorecard",
                       .blocks = details_unless(
-                          is_about_faults, scorecard_blocks(analysis::scorecard(rows), format))}});
+                          is_about_faults, scorecard_blocks(analysis::scorecard(rows), format))},
+                     {.title = "Mass failover", .blocks = failover_blocks(rows)}});
 }
 
 Document make_analysis(const Subject& subject) {
@@ -378,12 +398,15 @@ Document make_analysis(const Subject& subject) {
     return document;
   }
   document.sections = answer_sections(subject.inputs.rows, subject.answer);
+  if (analysis::are_about_groups(subject.inputs.rows)) {
+    return document;
+  }
   if (has_only_closed_loops(subject.inputs.rows, document.sections)) {
     document.sections = sections_of(subject, {closed_section});
   }
   std::ranges::move(
-      sections_of(subject, {faults_section, steps_section, comfort_section, knee_section,
-                            sensitivity_section, cost_section, rates_section}),
+      sections_of(subject, {faults_section, failover_section, steps_section, comfort_section,
+                            knee_section, sensitivity_section, cost_section, rates_section}),
       std::back_inserter(document.sections));
   return document;
 }

@@ -18,6 +18,7 @@
 #include "report/failure_counts.h"
 #include "report/fault_digest.h"
 #include "report/function_costs.h"
+#include "report/group_lines.h"
 #include "report/outage_text.h"
 #include "report/printed.h"
 #include "report/run_conclusion.h"
@@ -383,12 +384,16 @@ Blocks sync_time(const RunRecord& record) {
   if (!record.sync_time) {
     return {};
   }
-  const auto& [requested_us, measured_us, syncs, first_write, has_unseen_syncs] = *record.sync_time;
+  const record::SyncTimeRecord& sync = *record.sync_time;
   const auto text = [](double us) { return latency_text(std::llround(1e3 * us)); };
-  return field("sync time", {text(requested_us) + " requested",
-                             measured_us ? fmt::format("{} measured in {} syncs",
-                                                       text(*measured_us), count_text(syncs))
-                                         : "no sync was seen"});
+  std::vector parts{text(sync.requested_us) + " requested",
+                    sync.measured_us ? fmt::format("{} measured in {} syncs",
+                                                   text(*sync.measured_us), count_text(sync.syncs))
+                                     : "no sync was seen"};
+  if (sync.concurrency) {
+    parts.push_back(fmt::format("at most {} at once", *sync.concurrency));
+  }
+  return field("sync time", parts);
 }
 
 Blocks network(const RunRecord& record) {
@@ -477,6 +482,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
        (has_many_faults(record) ? fault_digest(record) : Blocks()) +
            details_unless(!has_many_faults(record), table_block(fault_table(record))) +
            details(fields("schedule", {schedule_text(record.option("fault"))}))},
+      {"Groups", "groups", group_lines(record)},
       {"Load steps", "steps", steps(record, target)},
       {"Latency in ms", "result",
        responses(record, target) + wait_lines(record) + follower_lag(record) +

@@ -52,6 +52,8 @@ constexpr std::array kRules{
 
     // An episode had ended and all nodes were up, but no write was acknowledged within its limit.
     Rule{"stalled", kSymptom, stalls_after_episode},
+    // A majority of the nodes was up, but some Raft groups had no leader.
+    Rule{"groups_leaderless", kSymptom, leaves_groups_leaderless},
     // A node that should be up did not answer, or did not advance, without load or fault.
     Rule{"replica_stuck", kSymptom, stays_silent},
     Rule{"replica_stuck", kSymptom, stands_still},

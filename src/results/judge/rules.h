@@ -76,6 +76,7 @@ RuleVerdicts stands_still(const Case& run);
 // service_rules.cc
 RuleVerdicts is_held_down(const Case& run);
 RuleVerdicts does_not_recover(const Case& run);
+RuleVerdicts leaves_groups_leaderless(const Case& run);
 RuleVerdicts refuses_requests(const Case& run);
 RuleVerdicts ignores_requests(const Case& run);
 RuleVerdicts takes_no_write_after_faults(const Case& run);

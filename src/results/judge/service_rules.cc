@@ -160,6 +160,18 @@ RuleVerdicts does_not_recover(const Case& run) {
                                        load.no_service_since_s.value_or(load.length_s))}};
 }
 
+RuleVerdicts leaves_groups_leaderless(const Case& run) {
+  const LeaderlessGroups& groups = run.evidence.leaderless;
+  if (groups.count == 0 || !run.account.is_meant_to_serve()) {
+    return {};
+  }
+  return {{.at_s = groups.at_s,
+           .detail = fmt::format("{} of {} groups had no leader {:.0f} s after {} ({}group {})",
+                                 report::count_text(groups.count), report::count_text(groups.of),
+                                 groups.waited_s, groups.is_at_start ? "their start" : "the load",
+                                 groups.count == 1 ? "" : "the first is ", groups.first)}};
+}
+
 RuleVerdicts refuses_requests(const Case& run) {
   constexpr std::uint64_t kRefusalsMin = 10;  // A short trial has few operations.
   for (const RequestEvidence& each : run.evidence.requests) {

@@ -498,6 +498,40 @@ void list(const Fields& fields, SyncTimeRecord& sync_time) {
   fields("syncs", sync_time.syncs);
   fields.later("first_write", sync_time.first_write);
   fields.later("unseen_syncs", sync_time.has_unseen_syncs);
+  fields.later("concurrency", sync_time.concurrency);
+}
+
+void list(const Fields& fields, GroupFailoverRecord& failover) {
+  fields("fault", failover.fault);
+  fields("at_s", failover.at_s);
+  fields("nodes", failover.nodes);
+  fields("groups", failover.groups);
+  fields("kept_leader", failover.kept_leader);
+  fields("without_leader", failover.without_leader);
+  fields("watched_s", failover.watched_s);
+  fields("half_s", failover.half_s);
+  fields("p99_s", failover.p99_s);
+  fields("all_s", failover.all_s);
+}
+
+void list(const Fields& fields, GroupsRecord& groups) {
+  fields("count", groups.count);
+  fields("active", groups.active);
+  fields("started", groups.started);
+  fields("last_step", groups.last_step);
+  fields("election_s", groups.election_s);
+  fields("room", groups.room);
+  fields("scarcest", groups.scarcest);
+  fields("leaders", groups.leaders);
+  fields("changed_leader", groups.changed_leader);
+  fields("without_leader", groups.without_leader);
+  fields("failovers", groups.failovers);
+  fields("memory_bytes", groups.memory_bytes);
+  fields("cores", groups.cores);
+  fields("threads", groups.threads);
+  fields("descriptors", groups.descriptors);
+  fields("packets_per_s", groups.packets_per_s);
+  fields("entries_per_sync", groups.entries_per_sync);
 }
 
 void list(const Fields& fields, RelayRecord& relay) {
@@ -684,6 +718,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields.later("flamegraphs", record.flamegraphs);
   fields.later("network", record.network);
   fields.later("sync_time", record.sync_time);
+  fields.later("groups", record.groups);
   list_cost(fields, record);
   Json environment = record.environment ? *record.environment : Json();
   fields("environment", environment);

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <string_view>
@@ -195,6 +196,22 @@ void take_outcomes(const std::vector<record::FaultRecord>& faults, SweepRow& row
   }
 }
 
+void take_failover(const record::RunRecord& record, SweepRow& row) {
+  if (!record.groups || record.groups->failovers.empty()) {
+    return;
+  }
+  // One in which every group kept its leader took no time, and one that did not end took longest.
+  const auto length_s = [](const record::GroupFailoverRecord& each) {
+    return each.kept_leader == each.groups ? 0 : each.all_s.value_or(HUGE_VAL);
+  };
+  const auto& longest = *std::ranges::max_element(record.groups->failovers, {}, length_s);
+  row.failover_groups = longest.groups;
+  row.failover_kept_leader = longest.kept_leader;
+  row.failover_half_s = longest.half_s;
+  row.failover_p99_s = longest.p99_s;
+  row.failover_all_s = longest.all_s;
+}
+
 void take_failures(const std::vector<record::FailureRecord>& failures, SweepRow& row) {
   constexpr std::size_t kNamedMax = 4;  // Three nodes, and the cluster that they leave down.
   for (std::size_t i = 0; i < std::min(failures.size(), kNamedMax); ++i) {
@@ -345,6 +362,7 @@ SweepRow sweep_row(const record::RunRecord& record) {
   row.findings = codes(record.findings);
   take_failures(record.failures, row);
   take_outcomes(record.faults, row);
+  take_failover(record, row);
   row.interrupted = interruption(record);
   take_cluster(record, row);
   row.p99_of = p99_of_parts(record);

@@ -64,9 +64,17 @@ bool awaits_leader(const std::vector<NodeView>& views) {
          std::ranges::none_of(views, is_behind_proxy);
 }
 
-/// Two nodes that applied equally many operations must hold the same state.
+/// Two nodes that applied equally many operations must hold the same state. With several groups,
+/// two followers can lack different writes, so only nodes at the highest count are compared.
 bool differ(const std::vector<NodeView>& views) {
+  const auto count_of = [](const NodeView& view) {
+    return view.last ? view.last->operation_count : std::nullopt;
+  };
   for (const auto& a : views) {
+    if (a.last && a.last->has_sums &&
+        count_of(a) < count_of(std::ranges::max(views, {}, count_of))) {
+      continue;
+    }
     for (const auto& b : views) {
       if (a.last && b.last && a.last->operation_count && a.last->checksum && b.last->checksum &&
           a.last->operation_count == b.last->operation_count &&

@@ -10,6 +10,7 @@
 #include "config/server_choice.h"
 #include "fault/emulated_network.h"
 #include "fault/kind.h"
+#include "groups/steps.h"
 #include "load/steady_state.h"
 
 namespace raftperf::run {
@@ -44,8 +45,10 @@ std::chrono::seconds limit_of(const Plan& plan) {
       plan.faults.schedule.empty() ? 0s : 3 * run.schedule.measure + kAroundTheRun;
   const load::Duration patience =
       4 * std::max<load::Duration>(0s, plan.faults.patience - fault::FaultPlan().patience);
+  const load::Duration group_start = groups::steps_max(plan.groups.count) * plan.faults.patience;
   return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
-                                                 run.drain + run.timeout + catch_up + patience) +
+                                                 run.drain + run.timeout + catch_up + patience +
+                                                 group_start) +
          kAroundTheRun + preload + (plan.auto_warmup ? load::kWarmupMax : 0s);
 }
 

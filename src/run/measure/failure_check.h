@@ -29,6 +29,8 @@ class FailureCheck {
   void note_requests(const RunResult& result, std::uint64_t leader_changes);
   /// Notes replicas that have stopped catching up, and consults the judge.
   void note_stuck(std::vector<record::StuckReplica> stuck);
+  /// Takes effect when the judge is next consulted.
+  void note_leaderless(const judge::LeaderlessGroups& groups) { evidence_.leaderless = groups; }
 
   /// Looks at the cluster until no rule waits any longer, or the user interrupts.
   FindingList after_load(const RunResult& result, const FaultResults& faults);

@@ -18,14 +18,16 @@ RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_onl
                 compactions, defragmentations, entries, defragmenting, cpu_seconds, resident_bytes,
                 network_bytes, snapshots_installed, commits, database_bytes, quota_bytes)
 RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
-RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy)
+RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy,
+                active_groups)
 RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length, episode, recovers_within)
 RAFTPERF_FIELDS(raftperf::fault::FaultPlan, schedule, round_trips, p99_target, sync_time,
-                allows_unawaited_syncs, patience, has_learners)
+                sync_concurrency, allows_unawaited_syncs, patience, has_learners)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
 RAFTPERF_FIELDS(raftperf::run::DecidingSetting, effect, adds_at_most)
+RAFTPERF_FIELDS(raftperf::run::GroupsPlan, count, active)
 RAFTPERF_FIELDS(raftperf::run::NodeBytes, state, log)
 RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, first_compaction,
                 history, model)
@@ -56,9 +58,9 @@ void serialize(Archive& archive, Json& json) {
   }
 }
 
-RAFTPERF_FIELDS(raftperf::run::ClientPlan, run, objects, check_perf, node_bytes, target, faults,
-                system, protocol, status_protocol, status_port_offset, metrics, log_patterns,
-                profile, reads_may_be_stale, durability, snapshot_knob, snapshot_file,
+RAFTPERF_FIELDS(raftperf::run::ClientPlan, run, objects, check_perf, node_bytes, groups, target,
+                faults, system, protocol, status_protocol, status_port_offset, metrics,
+                log_patterns, profile, reads_may_be_stale, durability, snapshot_knob, snapshot_file,
                 connections_known_to_fit, limitations, deciding_settings, window_knob, plugin_dir,
                 stub_program, stub_arguments, running, version, servers_here, leader_wanted,
                 idle_p50, client_hosts, is_external, can_move_leader, key_root, way_to_check,

@@ -40,7 +40,13 @@ Result<void> SessionHooks::nodes_known() {
   if (context_.plan.is_external) {
     TRY_ASSIGN(context_.load.driver.nodes, discover_nodes(context_));
   }
-  return {};
+  if (context_.plan.groups.count == 1) {
+    return {};
+  }
+  Result<void> started = groups_.emplace(context_).start();
+  record_.groups = groups_->record();
+  failures_.note_leaderless(groups_->leaderless());
+  return started;
 }
 
 Result<void> SessionHooks::cluster_ready() {
@@ -102,6 +108,7 @@ Result<void> SessionHooks::before_load() {
   active_.push_back(
       &usage_.emplace(context_, std::bind_front(&SessionOutputs::on_nodes, &outputs_)));
   active_.push_back(&machine_.emplace(context_));
+  TRY(groups_ ? groups_->before_load() : Result<void>());
   if (faults_) {
     TRY(faults_->start());
     active_.push_back(&*faults_);
@@ -159,6 +166,10 @@ Result<void> SessionHooks::start_object_hooks() {
 void SessionHooks::after_load(const RunResult& result, load::Surroundings& surroundings) {
   finish_observers(result, surroundings);
   finish_faults(result, surroundings);
+  if (groups_) {
+    groups_->after_load(record_.faults);
+    failures_.note_leaderless(groups_->leaderless());
+  }
   finish_object_hooks(result, surroundings);
   const cluster::Endpoints all = membership_ ? membership_->finish() : cluster::Endpoints();
   for (cluster::Endpoints& nodes = context_.load.driver.nodes; nodes.size() < all.size();
@@ -276,6 +287,10 @@ std::vector<record::CheckRecord> SessionHooks::check_data(const RunResult& resul
 
 void SessionHooks::describe(const RunResult& result) {
   record_.cost = usage_->cost(record_, result.summary);
+  if (groups_) {
+    groups_->take_costs(record_);
+    record_.groups = groups_->record();
+  }
   append(record_.cluster.events, usage_->other_clusters());
   record::Json environment = *record_.environment;
   environment["cpu"]["busy_share_in_window"] = optional_json(machine_usage_.busy_share);

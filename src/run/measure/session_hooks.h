@@ -14,6 +14,7 @@
 #include "measure/hooks/fault_hook.h"
 #include "measure/hooks/flamegraph_hook.h"
 #include "measure/hooks/follower_lag_hook.h"
+#include "measure/hooks/groups_hook.h"
 #include "measure/hooks/machine_hook.h"
 #include "measure/hooks/membership.h"
 #include "measure/hooks/network_hook.h"
@@ -92,6 +93,7 @@ class SessionHooks {
   std::optional<CompactionHook> compaction_;
   std::optional<WatchHook> watches_;
   std::optional<SyncDelay> sync_delay_;
+  std::optional<GroupsHook> groups_;
   std::optional<FaultHook> faults_;
   std::optional<MachineHook> machine_;
   std::optional<UsageHook> usage_;

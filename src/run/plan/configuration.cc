@@ -49,7 +49,7 @@ analysis::Conditions conditions_of_start(const Plan& plan) {
   conditions.burst.reset();
   const cluster::FaultSupport& support = plan.start.faults;
   conditions.variant =
-      fmt::format("{} {} {} {}", plan.start.knobs,
+      fmt::format("{} {} {} {} {}", plan.groups.count, plan.start.knobs,
                   plan.servers ? plan.servers->server_flags : std::vector<std::string>(),
                   plan.servers ? plan.servers->choice.executable : "",
                   std::array{plan.faults.round_trips.has_value(), support.packet_filter,

@@ -7,6 +7,7 @@
 #include "plan/plan_conditions.h"
 #include "plan/plan_faults.h"
 #include "plan/plan_flamegraph.h"
+#include "plan/plan_groups.h"
 #include "plan/plan_load.h"
 #include "plan/plan_placement.h"
 #include "plan/plan_preset.h"
@@ -31,6 +32,7 @@ Result<Plan> make_plan(Options& options, const std::string& system, const Place&
   plan.check_perf = check_perf_size(options);
   TRY(plan_load(options, plan.load));
   TRY(plan_system(options, place, plan));
+  TRY(plan_groups(options, plan));
   TRY(plan_workload(options, plan));
   TRY(plan_values(plan));
   TRY(plan_objects(options, plan));

@@ -65,10 +65,13 @@ Result<void> check_sync_delay(const Plan& plan) {
   return plan.fleet ? Result<void>() : cluster::SyncDelay::check();
 }
 
-Result<void> plan_sync_time(const Options& options, Plan& plan) {
+Result<void> plan_sync_time(Options& options, Plan& plan) {
   using namespace std::chrono_literals;
   if (!options.has_value("sync-time")) {
-    return {};
+    return options.given("sync-concurrency")
+               ? Error::invalid("--sync-concurrency: limits the emulated disk")
+                     .advise("add --sync-time 1ms")
+               : Result<void>();
   }
   const std::string prefix = prefix_of_condition(options, "sync-time");
   const auto time = parse_duration(options.text("sync-time"));
@@ -81,6 +84,12 @@ Result<void> plan_sync_time(const Options& options, Plan& plan) {
                           format_duration(*time), format_duration(*timeout))
         .advise("example: 1ms");
   }
+  // An AWS gp3 volume serves 3,000 operations a second of about 1 ms each, unless more are bought.
+  if (plan.groups.count > 1) {
+    options.set_default("sync-concurrency", "3", "system");
+  }
+  plan.faults.sync_concurrency =
+      options.has_value("sync-concurrency") ? options.count("sync-concurrency") : 0;
   plan.faults.sync_time = *time;
   plan.start.faults.sync_delay = *time > 0s;
   return {};

@@ -18,7 +18,7 @@ void select_synced_path(const Options& options, cluster::SystemDescriptor& syste
 Result<void> check_sync_delay(const Plan& plan);
 
 /// REQUIRES: the system is planned.
-Result<void> plan_sync_time(const Options& options, Plan& plan);
+Result<void> plan_sync_time(Options& options, Plan& plan);
 
 /// The option that asked for this one, with its value, as the start of an error.
 std::string prefix_of_condition(const Options& options, std::string_view name);

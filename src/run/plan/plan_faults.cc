@@ -15,6 +15,7 @@
 #include "host/process.h"
 #include "host/volatile_disk.h"
 #include "plan/plan_conditions.h"
+#include "plan/plan_groups.h"
 
 namespace raftperf::run {
 namespace {
@@ -184,6 +185,7 @@ Result<void> plan_fault(const Options& options, Fault& entry, Plan& plan) {
   support.volatile_disk = support.volatile_disk || needs.volatile_disk;
   support.packet_filter = support.packet_filter || needs.packet_filter;
   support.sync_delay = support.sync_delay || needs.sync_delay;
+  TRY(check_fault_with_groups(needs, plan));
   TRY(needs.membership ? check_membership(entry, plan) : Result<void>());
   TRY(needs.program ? resolve_program(entry, plan) : Result<void>());
   TRY(needs.apply_delay ? check_apply_delay(plan) : Result<void>());

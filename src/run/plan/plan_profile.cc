@@ -5,6 +5,7 @@
 #include "fault/kind.h"
 #include "fault/schedule.h"
 #include "plan/plan_check.h"
+#include "plan/plan_groups.h"
 
 namespace raftperf::run {
 namespace {
@@ -16,6 +17,9 @@ bool wants_uniform_profile(const Options& options, const Descriptor& system) {
   const auto uniform = system.profiles.find("uniform");
   if (uniform == system.profiles.end()) {
     return false;
+  }
+  if (has_groups(options)) {  // Its ledger shows the order within each group.
+    return true;
   }
   // The ledger of this profile shows the most, but a check must not change the protocol.
   if (uniform->second.started_protocol.empty()) {

@@ -105,7 +105,7 @@ void lower(Plan& plan, const std::string& name, std::uint64_t value) {
 void fit_counts(Plan& plan, std::uint64_t store_bytes) {
   constexpr std::uint64_t kTrailingShare = 10;
   const std::uint64_t payload = plan.load.workload.value_size;
-  const std::uint64_t entries = std::max(kLogBytesMax, store_bytes) / payload;
+  const std::uint64_t entries = std::max(kLogBytesMax, store_bytes) / payload / plan.groups.active;
   lower(plan, plan.servers->snapshots.interval, entries);
   lower(plan, plan.servers->snapshots.trailing, entries / kTrailingShare);
   if (plan.load.mode == load::LoadMode::kOpen) {  // A closed loop admits all of its clients.
@@ -117,11 +117,13 @@ void fit_counts(Plan& plan, std::uint64_t store_bytes) {
 void widen_heap(Plan& plan, std::uint64_t bytes) {
   constexpr std::uint64_t kCopiesOnHeap = 4;
   const auto heap = plan.servers->knobs.find("heap");
-  if (heap == plan.servers->knobs.end() || bytes < kMebibyte) {
+  const std::uint64_t of_groups = (plan.groups.count - 1) * plan.servers->groups.heap_each;
+  if (heap == plan.servers->knobs.end() || bytes + of_groups < kMebibyte) {
     return;
   }
   if (const auto usual = parse_size(heap->second.default_value)) {
-    const std::uint64_t widened = static_cast<std::uint64_t>(*usual) + kCopiesOnHeap * bytes;
+    const std::uint64_t widened =
+        static_cast<std::uint64_t>(*usual) + kCopiesOnHeap * bytes + of_groups;
     plan.start.knobs.emplace("heap", fmt::format("{}MiB", widened / kMebibyte));
   }
 }
@@ -132,8 +134,8 @@ NodeBytes estimate_node_bytes(const Plan& plan, const Knobs& knobs) {
   const Descriptor::Snapshots& snapshots = plan.servers->snapshots;
   const std::uint64_t preloaded = keys_to_preload(plan.load);
   const std::optional<std::uint64_t> writes = writes_of(plan.load);
-  const std::uint64_t retained =
-      amount_of(knobs, snapshots.interval) + amount_of(knobs, snapshots.trailing);
+  const std::uint64_t retained = plan.groups.active * (amount_of(knobs, snapshots.interval) +
+                                                       amount_of(knobs, snapshots.trailing));
   std::uint64_t entries = retained;
   if (writes) {
     entries = amount_of(knobs, snapshots.interval) == 0 ? preloaded + *writes
@@ -157,7 +159,8 @@ Result<void> plan_values(Plan& plan) {
   const load::WorkloadOptions& workload = plan.load.workload;
   TRY_ASSIGN(const Knobs chosen, cluster::resolve_knobs(*plan.servers, plan.start.knobs));
   TRY(check_payloads(plan, chosen));
-  if (!has_puts(plan) && !(plan.servers->is_library && workload.value_size > kMebibyte)) {
+  if (plan.groups.active == 1 && !has_puts(plan) &&
+      !(plan.servers->is_library && workload.value_size > kMebibyte)) {
     // These keep the usual interval of snapshots, which a closed loop may never reach.
     if (plan.servers->is_library && !workload.has_keys() && writes_of(plan.load)) {
       plan.node_bytes = estimate_node_bytes(plan, chosen);

@@ -7,6 +7,7 @@
 
 #include "config/knob_value.h"
 #include "config/server_secrets.h"
+#include "plan/plan_groups.h"
 #include "plan/plan_server.h"
 
 namespace raftperf::run {
@@ -63,6 +64,9 @@ Result<Settings> chosen_settings(const Options& options, const cluster::SystemDe
       options.has_value("durability") ? options.text("durability") : system.default_durability);
   const bool is_on_tmpfs = durability != system.durability.end() &&
                            durability->second.medium == cluster::DataMedium::kTmpfs;
+  if (has_groups(options)) {
+    chosen.insert(system.groups.knobs.begin(), system.groups.knobs.end());
+  }
   for (const auto& [name, knob] : system.knobs) {
     if (!knob.tmpfs_default.empty() && is_on_tmpfs) {
       chosen.emplace(name, knob.tmpfs_default);

@@ -26,13 +26,13 @@ Result<void> set_flags(const Options& options) {
   return {};
 }
 
-Result<void> start(const Options& options, Replica& replica, brpc::Server& server) {
+Result<void> start(const Options& options, Groups& groups, brpc::Server& server) {
   const raftperf::net::Endpoint& self = options.nodes[options.node];
   butil::EndPoint address;
   if (butil::hostname2endpoint(self.host.c_str(), self.port, &address) != 0) {
     return Error{fmt::format("{} has no IPv4 address, and braft speaks nothing else", self.host)};
   }
-  if (!add_services(server, replica, options) || braft::add_service(&server, address) != 0) {
+  if (!add_services(server, groups, options) || braft::add_service(&server, address) != 0) {
     return Error{"brpc refuses a service; its log lines say why"};
   }
   brpc::ServerOptions server_options;
@@ -40,13 +40,13 @@ Result<void> start(const Options& options, Replica& replica, brpc::Server& serve
   if (server.Start(address, &server_options) != 0) {
     return Error{fmt::format("cannot listen on {}", raftperf::net::to_string(self))};
   }
-  return replica.start();
+  return groups.start();
 }
 
 int serve(const Options& options, const sigset_t& signals) {
-  Replica replica(options);
+  Groups groups(options);
   brpc::Server server;
-  if (const auto started = start(options, replica, server); !started) {
+  if (const auto started = start(options, groups, server); !started) {
     fmt::print(stderr, "raftperf-braft-server: {}\n", started.error());
     return 1;
   }
@@ -58,7 +58,7 @@ int serve(const Options& options, const sigset_t& signals) {
   std::fflush(stdout);
   int signal = 0;
   (void)::sigwait(&signals, &signal);
-  replica.stop();
+  groups.first().stop();
   server.Stop(0);
   server.Join();
   // brpc's threads outlive `main`, and abort if they update a counter that has been destroyed.

@@ -116,12 +116,16 @@ class Replica::Proposal final : public braft::Closure {
   std::atomic<std::int64_t>& under_way_;
 };
 
-Replica::Replica(const Options& options) : options_(options) {}
+Replica::Replica(const Options& options, std::uint32_t group,
+                 const std::atomic<std::uint32_t>& active_groups,
+                 std::atomic<std::int64_t>& under_way)
+    : options_(options), group_(group), active_groups_(active_groups), under_way_(under_way) {}
 
 Replica::~Replica() { stop(); }
 
 Result<void> Replica::start() {
-  if (!options_.log_on_disk && std::filesystem::exists(options_.directory + "/meta")) {
+  if (group_ == 0 && !options_.log_on_disk &&
+      std::filesystem::exists(options_.directory + "/meta")) {
     return Error{fmt::format(
         "{} has the votes of an earlier run, whose log was in memory and is gone, so this node "
         "could not join again; give every node a new --dir",
@@ -144,10 +148,15 @@ Result<void> Replica::start() {
   node.snapshot_interval_s =
       static_cast<int>(std::chrono::ceil<std::chrono::seconds>(options_.snapshot_interval).count());
   node.fsm = this;
-  node.log_uri = options_.log_on_disk ? "local://" + options_.directory + "/log" : "memory://log";
-  node.raft_meta_uri = "local://" + options_.directory + "/meta";
-  node.snapshot_uri = "local://" + options_.directory + "/snapshot";
-  node_ = std::make_unique<braft::Node>(kGroup, peer_of(joins ? options_.join_as : options_.node));
+  const std::string suffix = group_ == 0 ? "" : std::to_string(group_);
+  node.log_uri =
+      (options_.log_on_disk ? "local://" + options_.directory + "/log" : "memory://log") + suffix;
+  // Further groups keep their votes in one LevelDB, which writes them in batches.
+  node.raft_meta_uri = group_ == 0 ? "local://" + options_.directory + "/meta"
+                                   : "local-merged://" + options_.directory + "/votes";
+  node.snapshot_uri = "local://" + options_.directory + "/snapshot" + suffix;
+  node_ = std::make_unique<braft::Node>(kGroup + suffix,
+                                        peer_of(joins ? options_.join_as : options_.node));
   if (node_->init(node) != 0) {
     return Error{
         fmt::format("braft does not start in {}; its log lines say why", options_.directory)};
@@ -268,6 +277,7 @@ Ending Replica::apply(std::span<const std::byte> entry, std::int64_t index) {
   }
   const std::lock_guard lock(mutex_);
   applied_index_ = index;
+  state_.set_active_groups(active_groups_);
   if (kind == wire::Kind::kAppend) {
     state_.append(body);
     return {.fate = Fate::kApplied};
@@ -330,11 +340,12 @@ std::string Replica::leader() {
   return leader.is_empty() ? "" : leader.to_string();
 }
 
+std::int32_t Replica::believed_leader() {
+  return started_ ? node_of(node_->leader_id()) : wire::kNoNode;
+}
+
 std::int32_t Replica::other_leader() {
-  if (!started_) {
-    return wire::kNoNode;
-  }
-  const int leader = node_of(node_->leader_id());
+  const int leader = believed_leader();
   return std::cmp_equal(leader, options_.node) ? wire::kNoNode : leader;
 }
 
@@ -360,7 +371,9 @@ int Replica::node_of(const braft::PeerId& peer) const {
 void Replica::on_configuration_committed(const braft::Configuration& committed) {
   std::ostringstream text;
   text << committed;
-  fmt::print(stderr, "{{\"event\":\"members\",\"library\":\"{}\"}}\n", text.str());
+  if (group_ == 0) {
+    fmt::print(stderr, "{{\"event\":\"members\",\"library\":\"{}\"}}\n", text.str());
+  }
   const std::lock_guard lock(mutex_);
   members_.voters.clear();
   for (const braft::PeerId& peer : committed) {

@@ -40,7 +40,9 @@ using OnEnd = std::function<void(const Ending&)>;
 /// A node of the group: braft's, and the state that it replicates.
 class Replica final : private braft::StateMachine {
  public:
-  explicit Replica(const Options& options);
+  /// `options` must outlive it. The ledger lists numbers by `active_groups`.
+  Replica(const Options& options, std::uint32_t group,
+          const std::atomic<std::uint32_t>& active_groups, std::atomic<std::int64_t>& under_way);
   ~Replica() override;
 
   /// Joins the group. The server listens already.
@@ -57,8 +59,10 @@ class Replica final : private braft::StateMachine {
   /// The same for a request of the wire protocol. `on_end` must not block, since it runs between
   /// two entries.
   void propose(const wire::Frame& request, OnEnd on_end);
-  /// Proposals without an end.
-  [[nodiscard]] std::int64_t under_way() const noexcept { return under_way_; }
+  /// Whether this node leads, and has applied the entries of earlier terms.
+  [[nodiscard]] bool is_leader() const noexcept { return leader_term_ >= 0; }
+  /// The index of the node that braft believes to lead; `wire::kNoNode` if none.
+  [[nodiscard]] std::int32_t believed_leader();
 
   [[nodiscard]] wire::ApplyDelay& apply_delay() noexcept { return apply_delay_; }
 
@@ -111,11 +115,13 @@ class Replica final : private braft::StateMachine {
   void on_configuration_committed(const braft::Configuration& committed) override;
   void on_error(const braft::Error& error) override;
 
-  const Options options_;
+  const Options& options_;
+  const std::uint32_t group_;
+  const std::atomic<std::uint32_t>& active_groups_;
   std::vector<butil::EndPoint> addresses_;
   std::unique_ptr<braft::Node> node_;
   std::atomic<std::int64_t> leader_term_{-1};  ///< -1: this node does not lead.
-  std::atomic<std::int64_t> under_way_{0};     ///< Proposals without an end.
+  std::atomic<std::int64_t>& under_way_;       ///< Proposals of all groups without an end.
   std::atomic<bool> started_{false};  ///< Calls come before it: the server listens already.
   std::atomic<bool> stopping_{false};
   std::vector<std::byte> gathered_;   ///< An entry that lies in several blocks.

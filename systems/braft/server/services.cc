@@ -145,11 +145,12 @@ class WireClient final : public wire::ThreadedConnection,
                          public std::enable_shared_from_this<WireClient> {
  public:
   /// Adds the protocol to those that brpc recognises on every port. Once, before a server starts.
-  static bool add_protocol(Replica& replica, const Options& options) {
-    replica_ = &replica;
+  static bool add_protocol(Groups& groups, const Options& options) {
+    groups_ = &groups;
+    replica_ = &groups.first();
     pending_max_ = options.pending_max;
     node_count_ = options.nodes.size();
-    identity_ = {.version = wire::kStoreVersion,
+    identity_ = {.version = wire::kGroupsVersion,
                  .node = static_cast<std::int32_t>(options.node),
                  .run_token = options.run_token};
     brpc::Protocol protocol{};
@@ -211,17 +212,48 @@ class WireClient final : public wire::ThreadedConnection,
     } else if (request.kind == wire::Kind::kDelayApply) {
       const std::uint64_t delayed_writes = replica_->apply_delay().set(request.body);
       reply([&](Bytes& out) { wire::append_value(out, to, delayed_writes); });
-    } else if (replica_->under_way() >= pending_max_) {
+    } else if (wire::version_of(request.kind) == wire::kGroupsVersion) {
+      serve_groups(request);
+    } else if (groups_->under_way() >= pending_max_) {
       reply([to](Bytes& out) { wire::append_busy(out, to); });
-    } else {
-      replica_->propose(request, [self = shared_from_this(), to](const Ending& ending) {
+    } else if (Replica* group = groups_->route(request)) {
+      group->propose(request, [self = shared_from_this(), to](const Ending& ending) {
         self->answer(to, ending);
       });
+    } else {
+      answer(to, {.fate = Fate::kNotLeader});
     }
   }
 
+  void serve_groups(const wire::Frame& request) {
+    const wire::ReplyTo to = wire::reply_to(request);
+    const std::byte* body = request.body.data();
+    if (request.kind == wire::Kind::kGroups) {
+      const Bytes leaders = groups_->leaders().body();
+      return reply([&](Bytes& out) { wire::append_body(out, to, leaders); });
+    }
+    if (request.kind == wire::Kind::kSpreadGroups) {
+      groups_->spread_leaders();
+      return reply([to](Bytes& out) { wire::append_done(out, to); });
+    }
+    if (request.kind == wire::Kind::kStartGroups) {
+      const auto wanted =
+          groups_->want(wire::load<std::uint32_t>(body), wire::load<std::uint32_t>(body + 4));
+      return reply([&](Bytes& out) {
+        wanted ? wire::append_done(out, to) : wire::append_error(out, to, wanted.error());
+      });
+    }
+    Replica* group = groups_->active(wire::load<std::uint64_t>(body + 16));
+    if (group == nullptr) {
+      return reply(
+          [to](Bytes& out) { wire::append_error(out, to, "that group is not active here"); });
+    }
+    const std::vector<std::uint64_t> page = group->applied_writes(request.body);
+    reply([&](Bytes& out) { wire::append_body(out, to, std::as_bytes(std::span(page))); });
+  }
+
   void report_status(std::uint64_t id) {
-    const Replica::Status now = replica_->status();
+    const Replica::Status now = groups_->status();
     const wire::NodeStatus status{.node = identity_.node,
                                   .role = now.role,
                                   .leader = now.leader,
@@ -320,7 +352,8 @@ class WireClient final : public wire::ThreadedConnection,
 
   void close() override { brpc::Socket::SetFailed(socket_); }
 
-  static inline Replica* replica_ = nullptr;
+  static inline Groups* groups_ = nullptr;
+  static inline Replica* replica_ = nullptr;  ///< Of the first group.
   static inline std::int64_t pending_max_ = 0;
   static inline std::size_t node_count_ = 0;
   static inline wire::HelloReply identity_;
@@ -329,14 +362,15 @@ class WireClient final : public wire::ThreadedConnection,
 
 }  // namespace
 
-bool add_services(brpc::Server& server, Replica& replica, const Options& options) {
+bool add_services(brpc::Server& server, Groups& groups, const Options& options) {
+  Replica& replica = groups.first();
   constexpr const char* kRoutes =
       "/raftperf/status => status, /raftperf/write => write,"
       "/raftperf/transfer-leader => transfer_leader";
   return server.AddService(new AtomicService(replica), brpc::SERVER_OWNS_SERVICE) == 0 &&
          server.AddService(new ControlService(replica, options), brpc::SERVER_OWNS_SERVICE,
                            kRoutes) == 0 &&
-         WireClient::add_protocol(replica, options);
+         WireClient::add_protocol(groups, options);
 }
 
 }  // namespace raftperf::braft_server

@@ -18,7 +18,11 @@ func (events) SnapshotReceived(info raftio.SnapshotInfo) {
 // LogCompacted comes when entries have been deleted, as their compaction in the database begins.
 func (events) LogCompacted(info raftio.EntryInfo) { wire.TimedEvent("compaction", "index", info.Index) }
 
-func (events) MembershipChanged(raftio.NodeInfo) { wire.Event("members") }
+func (events) MembershipChanged(info raftio.NodeInfo) {
+	if info.ClusterID == firstGroup {
+		wire.Event("members")
+	}
+}
 
 func (events) NodeHostShuttingDown()                       {}
 func (events) NodeUnloaded(raftio.NodeInfo)                {}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// raftperf-dragonboat-server is one Raft group of dragonboat behind the wire protocol, with the
+// raftperf-dragonboat-server is dragonboat behind the wire protocol, with the
 // library's own log and transport.
 package main
 
@@ -14,7 +14,6 @@ import (
 	"github.com/lni/dragonboat/v3/client"
 	"github.com/lni/dragonboat/v3/config"
 	"github.com/lni/dragonboat/v3/logger"
-	"github.com/lni/dragonboat/v3/statemachine"
 
 	"raftperf/wire"
 )
@@ -24,77 +23,49 @@ var (
 	snapshotThreshold = flag.Uint64("snapshot-threshold", 100000, "entries between two snapshots")
 	snapshotTrailing  = flag.Uint64("snapshot-trailing", 5000, "entries kept for followers that lag")
 	compression       = flag.String("compression", "off", "on or off: each entry is compressed with Snappy")
+	quiesce           = flag.String("quiesce", "off", "on or off: idle groups stop their heartbeats")
 	writeBuffer       = flag.Uint64("write-buffer", config.GetDefaultLogDBConfig().KVWriteBufferSize,
 		"bytes of a Pebble memtable; each of its log files reserves as many")
 )
 
-const (
-	group = 1
-	// The library wants a timeout for each request. Clients have shorter ones of their own.
-	requestTimeout = time.Minute
-)
+// The library wants a timeout for each request. Clients have shorter ones of their own.
+const requestTimeout = time.Minute
 
 func main() { wire.Run("dragonboat", start) }
 
-// node is the server's Raft. The library's ids are ours plus 1, and 0 stands for nobody.
+// node is the Raft of one group. The library's ids are ours plus 1, and 0 stands for nobody.
 type node struct {
+	*groups
 	id        uint64
-	nodes     []string
+	group     uint64
+	isActive  bool
 	server    *wire.Server
-	host      *dragonboat.NodeHost
 	session   *client.Session
 	term      atomic.Pointer[term]
 	committed atomic.Uint64 // the last index that the state machine was given
 	proposals chan proposal
-
-	electionTimeout time.Duration
 }
 
 func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	if *heartbeat < time.Millisecond {
 		return nil, errors.New("--heartbeat is below the library's resolution; use 1ms or more")
 	}
-	tick := heartbeat.Truncate(time.Millisecond)
 	logger.GetLogger("raft").SetLevel(logger.ERROR)
 	logger.GetLogger("transport").SetLevel(logger.WARNING)
 
-	n := &node{
-		id: options.ID + 1, server: server, nodes: options.Nodes,
-		proposals: make(chan proposal, 1<<16), electionTimeout: options.ElectionTimeout,
-	}
-	n.term.Store(newTerm(0, 0))
+	all := &groups{options: options, tick: heartbeat.Truncate(time.Millisecond)}
 	expert := config.GetDefaultExpertConfig()
 	expert.LogDB.KVWriteBufferSize = *writeBuffer
 	var err error
-	n.host, err = dragonboat.NewNodeHost(config.NodeHostConfig{
+	all.host, err = dragonboat.NewNodeHost(config.NodeHostConfig{
 		NodeHostDir: options.Dir, RaftAddress: options.Nodes[options.Node],
-		RTTMillisecond: uint64(tick.Milliseconds()), Expert: expert,
-		RaftEventListener: n, SystemEventListener: events{},
+		RTTMillisecond: uint64(all.tick.Milliseconds()), Expert: expert,
+		RaftEventListener: all, SystemEventListener: events{},
 	})
 	if err != nil {
 		return nil, err
 	}
-	n.session = n.host.GetNoOPSession(group)
-	members := map[uint64]dragonboat.Target{}
-	for i := 0; i < options.Founders && !options.Joins; i++ {
-		members[uint64(i+1)] = options.Nodes[i]
-	}
-	entryCompression := config.NoCompression
-	if *compression == "on" {
-		entryCompression = config.Snappy
-	}
-	create := func(uint64, uint64) statemachine.IConcurrentStateMachine { return &stateMachine{node: n} }
-	err = n.host.StartConcurrentCluster(members, options.Joins, create, config.Config{
-		ClusterID: group, NodeID: n.id, CheckQuorum: true, EntryCompressionType: entryCompression,
-		IsObserver:   options.Joins, // until its log says that it has been promoted
-		HeartbeatRTT: 1, ElectionRTT: uint64((options.ElectionTimeout + tick - 1) / tick),
-		SnapshotEntries: *snapshotThreshold, CompactionOverhead: *snapshotTrailing,
-	})
-	if err != nil {
-		return nil, err
-	}
-	go n.watchProposals()
-	return n, nil
+	return all.StartGroup(0, true, server)
 }
 
 // Status lacks what the library does not tell: whether this node is a candidate, and its commit
@@ -124,9 +95,9 @@ func (n *node) Confirm() error {
 		return wire.ErrNotLeader
 	}
 	if now.leader != n.id { // Only the timeout reveals that a forwarded request was lost or dropped.
-		timeout = n.electionTimeout
+		timeout = n.options.ElectionTimeout
 	}
-	request, err := n.host.ReadIndex(group, timeout)
+	request, err := n.host.ReadIndex(n.group, timeout)
 	if err != nil {
 		return err
 	}
@@ -137,9 +108,12 @@ func (n *node) Confirm() error {
 }
 
 func (n *node) TransferLeader(to int) error {
+	if n.group != firstGroup { // Only the first group changes its members.
+		return n.host.RequestLeaderTransfer(n.group, uint64(to)+1)
+	}
 	for id := range n.voters() {
 		if wire.NodeOf(id-1) == to {
-			return n.host.RequestLeaderTransfer(group, id)
+			return n.host.RequestLeaderTransfer(n.group, id)
 		}
 	}
 	return errors.New("that node is no voter")

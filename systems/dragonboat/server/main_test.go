@@ -33,9 +33,9 @@ func TestAWriteThatTimedOutIsNotRefused(t *testing.T) {
 }
 
 func TestAWriteOfADeposedLeaderIsNotRefused(t *testing.T) {
-	n, leading := &node{id: 1}, newTerm(2, 1)
+	n, leading := &node{id: 1, isActive: true}, newTerm(2, 1)
 	n.term.Store(leading)
-	n.LeaderUpdated(raftio.LeaderInfo{Term: 3, LeaderID: 2})
+	n.changeTerm(raftio.LeaderInfo{Term: 3, LeaderID: 2})
 	expectAbandoned(t, leading, openRequest())
 	if _, err := n.proposeEntry(leading, nil); err == nil {
 		t.Error("a follower proposed an entry")
@@ -44,7 +44,7 @@ func TestAWriteOfADeposedLeaderIsNotRefused(t *testing.T) {
 
 // raftperf takes a leader's count of writes as final when its applied index is its commit index.
 func TestANewLeaderDoesNotClaimToHaveAppliedEverything(t *testing.T) {
-	n, leading := &node{id: 1}, newTerm(2, 1)
+	n, leading := &node{id: 1, isActive: true}, newTerm(2, 1)
 	n.term.Store(leading)
 	n.committed.Store(7)
 	if status := n.Status(); status.Role != wire.Leader || status.CommitIndex <= 7 {

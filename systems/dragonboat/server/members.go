@@ -15,7 +15,9 @@ import (
 // voters needs no quorum, unlike the library's only list that has the observers too.
 func (n *node) voters() map[uint64]string {
 	for _, cluster := range n.host.GetNodeHostInfo(dragonboat.NodeHostInfoOption{SkipLogInfo: true}).ClusterInfoList {
-		return cluster.Nodes
+		if cluster.ClusterID == n.group {
+			return cluster.Nodes
+		}
 	}
 	return nil
 }
@@ -30,7 +32,7 @@ func (n *node) Members() wire.Members {
 	ctx, cancel := briefly()
 	defer cancel()
 	members := wire.Members{Voters: wire.IDs{}, Learners: wire.IDs{}}
-	if known, err := n.host.SyncGetClusterMembership(ctx, group); err == nil {
+	if known, err := n.host.SyncGetClusterMembership(ctx, n.group); err == nil {
 		for id := range known.Nodes {
 			members.Voters[id-1] = true
 		}
@@ -47,15 +49,15 @@ func (n *node) Change(change wire.Change) (bool, error) {
 	}
 	ctx, cancel := briefly()
 	defer cancel()
-	id, address := change.IDs[0]+1, n.nodes[wire.NodeOf(change.IDs[0])]
+	id, address := change.IDs[0]+1, n.options.Nodes[wire.NodeOf(change.IDs[0])]
 	err := errors.New("the library changes one member at a time")
 	switch change.Action {
 	case wire.AddLearner:
-		err = n.host.SyncRequestAddObserver(ctx, group, id, address, 0)
+		err = n.host.SyncRequestAddObserver(ctx, n.group, id, address, 0)
 	case wire.AddVoter:
-		err = n.host.SyncRequestAddNode(ctx, group, id, address, 0)
+		err = n.host.SyncRequestAddNode(ctx, n.group, id, address, 0)
 	case wire.Remove:
-		err = n.host.SyncRequestDeleteNode(ctx, group, id, 0)
+		err = n.host.SyncRequestDeleteNode(ctx, n.group, id, 0)
 	case wire.SetVoters:
 	}
 	return err == nil, err

@@ -21,12 +21,15 @@ func newTerm(number, leader uint64) *term {
 	return &term{number: number, leader: leader, over: make(chan struct{})}
 }
 
-// LeaderUpdated is called by one goroutine of the library. A request that a new leader overwrites
+// changeTerm is called by one goroutine of the library. A request that a new leader overwrites
 // gets no result before its timeout, so those of the last term are given up. That waits for a
 // heartbeat, because entries that were committed just before may still be on their way to Apply.
-func (n *node) LeaderUpdated(info raftio.LeaderInfo) {
+func (n *node) changeTerm(info raftio.LeaderInfo) {
 	now := newTerm(info.Term, info.LeaderID)
 	last := n.term.Swap(now)
+	if !n.isActive {
+		return
+	}
 	time.AfterFunc(*heartbeat, func() { close(last.over) })
 	if now.leader == n.id {
 		go n.settle(now)

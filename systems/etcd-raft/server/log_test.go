@@ -16,7 +16,7 @@ import (
 func TestARestartRemovesSnapshotsThatTheLogDoesNotKnow(t *testing.T) {
 	dir := t.TempDir()
 	open := func() *node {
-		n := newNode(&wire.Server{}, wire.Options{Founders: 1})
+		n := newNode(wire.NewServer(0, 1, 0, 1), wire.Options{Founders: 1})
 		if err := n.openLog(dir, zap.NewNop()); err != nil {
 			t.Fatal(err)
 		}

@@ -34,7 +34,7 @@ func snapshotAt(index uint64) *raftpb.Snapshot {
 func members() *raftpb.ConfState { return &raftpb.ConfState{Voters: []uint64{1}} }
 
 func TestQueuedWritesAreStoredInOrderBeforeTheirResponses(t *testing.T) {
-	n := newNode(&wire.Server{}, wire.Options{Founders: 1})
+	n := newNode(wire.NewServer(0, 1, 0, 1), wire.Options{Founders: 1})
 	if err := n.openLog(t.TempDir(), zap.NewNop()); err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestASingleNodeCommitsOnlySavedEntries(t *testing.T) {
 
 func TestTheLeadersSnapshotIsOnDiskBeforeItIsAcknowledged(t *testing.T) {
 	dir := t.TempDir()
-	n := newNode(&wire.Server{}, wire.Options{Founders: 1})
+	n := newNode(wire.NewServer(0, 1, 0, 1), wire.Options{Founders: 1})
 	if err := n.openLog(dir, zap.NewNop()); err != nil {
 		t.Fatal(err)
 	}

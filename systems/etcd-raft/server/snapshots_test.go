@@ -21,13 +21,13 @@ func must(t *testing.T, err error) {
 }
 
 func openNode(t *testing.T, dir string) *node {
-	n := newNode(&wire.Server{}, wire.Options{Founders: 1})
+	n := newNode(wire.NewServer(0, 1, 0, 1), wire.Options{Founders: 1})
 	must(t, n.openLog(dir, zap.NewNop()))
 	return n
 }
 
 func viewAt(index uint64) *wire.View {
-	server := &wire.Server{}
+	server := wire.NewServer(0, 1, 0, 1)
 	server.Apply([]wire.Entry{{Index: index}})
 	return server.View()
 }

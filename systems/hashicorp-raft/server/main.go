@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"sync/atomic"
 	"time"
@@ -41,6 +42,7 @@ func main() { wire.Run("hashicorp-raft", start) }
 // node is the library's state machine and the server's Raft.
 type node struct {
 	*raft.Raft
+	*groups
 	server      *wire.Server
 	nodes       []string
 	proposals   chan proposal
@@ -78,8 +80,32 @@ func newConfig(options wire.Options, logger hclog.Logger) *raft.Config {
 }
 
 func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
-	logger := hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Info, JSONFormat: true})
+	port, err := listen(options.Nodes[options.Node])
+	if err != nil {
+		return nil, err
+	}
+	return (&groups{options, port}).StartGroup(0, true, server)
+}
+
+// groups are independent instances of the library, which share only a port.
+type groups struct {
+	options wire.Options
+	port    *sharedPort
+}
+
+func (g *groups) StartGroup(group int, isActive bool, server *wire.Server) (wire.Raft, error) {
+	options, level := g.options, hclog.Info
+	if group > 0 {
+		options.Dir, level = filepath.Join(options.Dir, fmt.Sprint("group", group)), hclog.Off
+		if err := os.MkdirAll(options.Dir, 0o755); err != nil {
+			return nil, err
+		}
+	}
+	logger := hclog.New(&hclog.LoggerOptions{Name: "raft", Level: level, JSONFormat: true})
 	config := newConfig(options, logger)
+	if !isActive { // An idle group has nothing to snapshot.
+		config.SnapshotInterval = raft.DefaultConfig().SnapshotInterval
+	}
 
 	log, err := openLog(options.Dir, logger)
 	if err != nil {
@@ -96,12 +122,10 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 	if err != nil {
 		return nil, err
 	}
-	transport, err := raft.NewTCPTransportWithConfig(options.Nodes[options.Node], nil, &raft.NetworkTransportConfig{
+	transport := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		Stream:  g.port.layer(uint32(group)),
 		MaxPool: 3, MaxRPCsInFlight: *inflightMessages, Timeout: 10 * time.Second, Logger: logger,
 	})
-	if err != nil {
-		return nil, err
-	}
 	if !options.Joins {
 		var members raft.Configuration
 		for i, address := range options.Nodes[:options.Founders] {
@@ -112,12 +136,15 @@ func start(server *wire.Server, options wire.Options) (wire.Raft, error) {
 			return nil, err
 		}
 	}
-	n := &node{server: server, nodes: options.Nodes, proposals: make(chan proposal, 1024), snapshots: snapshots}
+	n := &node{server: server, groups: g, nodes: options.Nodes, snapshots: snapshots}
 	if n.Raft, err = raft.NewRaft(config, n, cache, log, snapshots, transport); err != nil {
 		return nil, err
 	}
-	go n.watchProposals()
-	go n.settleAsLeader()
+	if isActive {
+		n.proposals = make(chan proposal, 1024)
+		go n.watchProposals()
+		go n.settleAsLeader()
+	}
 	return n, nil
 }
 
@@ -150,6 +177,10 @@ func (n *node) Status() wire.NodeStatus {
 	if _, id := n.LeaderWithID(); id != "" {
 		status.Leader = wire.NodeOf(memberOf(id))
 	}
+	// A new leader may have entries left to apply, so it claims one more than it has seen.
+	if status.Role == wire.Leader && n.settledTerm.Load() != status.Term {
+		status.CommitIndex++
+	}
 	return status
 }
 
@@ -181,8 +212,8 @@ func (n *node) watchProposals() {
 // machine, which would not know how far it is.
 func (n *node) settleAsLeader() {
 	for isLeader := range n.LeaderCh() {
-		if isLeader {
-			n.settle()
+		for isLeader && n.settle() != nil && n.State() == raft.Leader { // It is in a transfer.
+			time.Sleep(10 * time.Millisecond)
 		}
 	}
 }

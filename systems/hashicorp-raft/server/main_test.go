@@ -35,7 +35,7 @@ func TestRequestsOfOneConnectionShareALogWrite(t *testing.T) {
 	config := newConfig(wire.Options{ElectionTimeout: 20 * time.Millisecond}, hclog.NewNullLogger())
 	log := &gatedStore{InmemStore: raft.NewInmemStore()}
 	address, transport := raft.NewInmemTransport("")
-	n := &node{server: &wire.Server{}, proposals: make(chan proposal, 1)}
+	n := &node{server: wire.NewServer(0, 1, 0, 1), proposals: make(chan proposal, 1)}
 	var err error
 	n.Raft, err = raft.NewRaft(config, n, log, log, raft.NewInmemSnapshotStore(), transport)
 	if err != nil {

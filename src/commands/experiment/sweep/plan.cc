@@ -101,8 +101,9 @@ class PlanReader {
     if (key == "systems" || key == "extends") {
       return {};
     }
-    if (key == "stop_at_client_limit") {
-      plan.stops_at_client_limit = node.value_or(false);
+    if (key == "stop_at_client_limit" || key == "stop_at_group_limit") {
+      (key == "stop_at_group_limit" ? plan.stops_at_group_limit : plan.stops_at_client_limit) =
+          node.value_or(false);
       return node.is_boolean() ? Result<void>() : mistake(node, key, "true or false");
     }
     if (key == "repeats") {
@@ -204,8 +205,8 @@ class PlanReader {
   Result<void> read_setting(std::string_view key, const toml::node& node, Settings& settings) {
     const OptionSpec* spec = find(key);
     if (spec == nullptr) {
-      std::vector<std::string> known{"systems", "repeats", "order", "extends",
-                                     "stop_at_client_limit"};
+      std::vector<std::string> known{
+          "systems", "repeats", "order", "extends", "stop_at_client_limit", "stop_at_group_limit"};
       for (const OptionSpec& each : record::all_options()) {
         if (each.scope != OptionSpec::Scope::kOutput) {
           known.push_back(option_key(each.name));
@@ -533,7 +534,8 @@ Result<std::vector<Point>> points_in_order(const Plan& plan, std::uint64_t seed)
       std::move(block.begin(), block.end(), std::back_inserter(points));
     }
   }
-  if (points.size() > 1 && points.front().conditions != points.back().conditions) {
+  if (points.size() > 1 && !plan.stops_at_group_limit &&
+      points.front().conditions != points.back().conditions) {
     Point again = points.front();
     again.repeat = plan.repeats + 1;
     again.direction.clear();
@@ -542,6 +544,7 @@ Result<std::vector<Point>> points_in_order(const Plan& plan, std::uint64_t seed)
   }
   for (Point& point : points) {
     point.stops_at_client_limit = plan.stops_at_client_limit;
+    point.stops_at_group_limit = plan.stops_at_group_limit;
   }
   TRY(check_names(points));
   return points;

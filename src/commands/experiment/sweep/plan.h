@@ -41,6 +41,7 @@ struct Plan {
   std::uint64_t repeats = 1;
   Order order = Order::kShuffled;
   bool stops_at_client_limit = false;  ///< See `analysis::client_limits_of`.
+  bool stops_at_group_limit = false;   ///< See `analysis::GroupCurve::ends_before`.
 };
 
 /// A system that is named by the path of its description.
@@ -96,7 +97,9 @@ struct Point {
   std::string redacted_flags{};  ///< The same for its `server-flags`.
   std::string direction;         ///< up or down, where the order is a ramp; else empty.
   bool checks_drift = false;     ///< It only repeats the first point.
-  bool stops_at_client_limit = false;  ///< As in its plan.
+  // As in its plan.
+  bool stops_at_client_limit = false;
+  bool stops_at_group_limit = false;
 
   /// Of its folder, and what tells it from every other point of the sweep:
   /// "libraft-open-5000-burst-10-r1".
@@ -105,7 +108,8 @@ struct Point {
 
 /// Every point in the order in which they are to be measured. With more than one, the
 /// first comes once more at the end, as one repeat more, unless the order ends there
-/// anyway: the difference between the two is the machine's drift.
+/// anyway or the plan stops at a group limit: the difference between the two is the machine's
+/// drift.
 ///
 /// The same for the same plan and seed, on any machine. An error if two points would have
 /// one name, or one a name that no file system takes.

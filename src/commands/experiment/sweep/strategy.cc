@@ -10,20 +10,40 @@
 
 #include "analysis/client_limit.h"
 #include "analysis/findings.h"
+#include "analysis/group_curves.h"
 #include "base/numbers.h"
 #include "conclude/statements.h"
 
 namespace raftperf::experiment {
 
+namespace {
+
+/// What has been measured of the run's curve over groups; none unless its plan stops at the end.
+std::optional<analysis::GroupCurve> curve_of(const SweepRun& run,
+                                             const std::vector<analysis::SweepRow>& rows) {
+  if (!run.planned.point.stops_at_group_limit) {
+    return std::nullopt;
+  }
+  const analysis::Conditions own = analysis::apart_from_groups(run.planned.conditions);
+  for (analysis::GroupCurve& curve : analysis::group_curves(rows, run.session.target)) {
+    if (curve.conditions.variant == own.variant && differences(curve.conditions, own).empty() &&
+        curve.offered_per_s.value_or(0) == run.planned.rate_per_s) {
+      return std::move(curve);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
 Strategy SweepStrategy::measure(std::vector<std::size_t> to_do, Need need) {
   for (std::size_t position = 0; position < to_do.size() && can_go_on(); ++position) {
     const SweepRun& run = schedule_.runs[to_do[position]];
     const sweep::Point& point = run.planned.point;
-    if (series_.ending_of(run.session.system) != nullptr) {
+    if (series_.ending_of(run.session.system) != nullptr && !out_of_room_.contains(point.system)) {
       ++outcome_.failed;
-    } else if (point.stops_at_client_limit &&
-               is_beyond_client(run.planned, analysis::client_limits_of(series_.rows()))) {
-      ++outcome_.beyond_client;
+    } else if (is_beyond_end(run)) {
+      ++outcome_.beyond_end;
     } else if (point.repeat > 1 &&
                time_used_[point.system] + timetable_.expected(point.system, run.length()) >
                    schedule_.time_per_system) {
@@ -38,6 +58,17 @@ Strategy SweepStrategy::measure(std::vector<std::size_t> to_do, Need need) {
       take(run, series_.last().front());
     }
   }
+}
+
+bool SweepStrategy::is_beyond_end(const SweepRun& run) const {
+  const sweep::Point& point = run.planned.point;
+  if (point.stops_at_client_limit &&
+      is_beyond_client(run.planned, analysis::client_limits_of(series_.rows()))) {
+    return true;
+  }
+  const auto curve = curve_of(run, series_.rows());
+  return out_of_room_.contains(point.system) ||
+         (curve && curve->ends_before(run.session.groups.count));
 }
 
 bool SweepStrategy::can_go_on() const {
@@ -85,6 +116,12 @@ void SweepStrategy::take(const SweepRun& run, const RunReport& report) {
     if (skips_rest) {
       series_.listener().notice(skipping);
     }
+  } else if (report.outcome == run::RunOutcome::kEnvironmentFailed &&
+             report.result.error->kind == run::SessionFailure::kRefused &&
+             curve_of(run, series_.rows())) {
+    ++outcome_.beyond_end;
+    out_of_room_.insert(point.system);
+    series_.listener().notice(fmt::format("{}: {}", point.name(), report.result.error->message));
   } else if (report.outcome == run::RunOutcome::kEnvironmentFailed) {
     ++outcome_.failed;
     const std::string& why = outcome_.problems[point.system] = report.result.error->message;
@@ -123,7 +160,7 @@ void SweepStrategy::end_curves(SweepOutcome& outcome) const {
     if (is_beyond_client(planned, limits)) {
       --outcome.measured;
       --outcome.invalid;
-      ++outcome.beyond_client;
+      ++outcome.beyond_end;
     }
   }
   std::set<std::string> ends;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -19,10 +20,10 @@ struct SweepOutcome {
   std::size_t measured = 0;  ///< Runs with a row, INVALID ones included.
   std::size_t added = 0;  ///< Runs beyond the schedule that it began; they count like the others.
   std::size_t invalid = 0;
-  std::size_t beyond_client = 0;  ///< Points at which their curve had ended. Not among the above.
-  std::size_t failed = 0;         ///< Runs whose cluster did not come up, or was given up.
-  bool interrupted = false;       ///< A signal ended the session.
-  std::string cannot_go_on;       ///< Why it ended early; empty if it did not.
+  std::size_t beyond_end = 0;  ///< Points at which their curve had ended. Not among the above.
+  std::size_t failed = 0;      ///< Runs whose cluster did not come up, or was given up.
+  bool interrupted = false;    ///< A signal ended the session.
+  std::string cannot_go_on;    ///< Why it ended early; empty if it did not.
   /// Why a system's last run could not be done, by its name.
   std::map<std::string, std::string> problems;
   conclude::Statements statements;  ///< What the session adds to the findings of its rows.
@@ -50,6 +51,7 @@ class SweepStrategy {
 
  private:
   [[nodiscard]] load::Duration idle_p50(const std::string& system) const;
+  [[nodiscard]] bool is_beyond_end(const SweepRun& run) const;
   void take_row(const SweepRun& run, const RunReport& report);
   void end_curves(SweepOutcome& outcome) const;
 
@@ -59,6 +61,7 @@ class SweepStrategy {
   sweep::Timetable timetable_;
   SweepOutcome outcome_;
   std::vector<sweep::PlannedPoint> invalid_;
+  std::set<std::string> out_of_room_;  ///< Systems for which a number of groups did not fit.
   bool keeps_failing_ = false;
 };
 

@@ -16,7 +16,8 @@ using Role = NodeStatus::Role;
 /// The probe for servers of the wire protocol (wire/SPEC.md).
 class WireProbe final : public StatusProbe {
  public:
-  explicit WireProbe(net::Endpoint endpoint) : endpoint_(std::move(endpoint)) {}
+  WireProbe(net::Endpoint endpoint, std::uint32_t active_groups)
+      : endpoint_(std::move(endpoint)), active_groups_(active_groups) {}
 
   Result<NodeStatus> status(Timeout timeout) override {
     const auto deadline = std::chrono::steady_clock::now() + timeout;
@@ -37,7 +38,8 @@ class WireProbe final : public StatusProbe {
                       .checksum = status.checksum,
                       .run_token = status.run_token,
                       .has_ledger = client_->hello().version >= wire::kLedgerVersion,
-                      .keeps_ballast = client_->hello().version >= wire::kMembersVersion};
+                      .keeps_ballast = client_->hello().version >= wire::kMembersVersion,
+                      .has_sums = active_groups_ > 1};
   }
 
   Result<void> write(Timeout timeout) override {
@@ -57,11 +59,39 @@ class WireProbe final : public StatusProbe {
     if (client_->hello().version < wire::kLedgerVersion) {
       return Error::unsupported("it speaks version 1 of the wire protocol");
     }
-    return wire::read_applied_writes([&](std::uint64_t from) -> Result<std::string> {
-      TRY_ASSIGN(wire::Reply reply, client_->applied_writes(stream, from, timeout));
-      TRY(check_ok("applied_writes", reply));
-      return std::move(reply.page);
-    });
+    TRY(active_groups_ > 1 ? ensure_groups(timeout) : Result<void>());
+    std::vector<wire::AppliedWrites> lists(active_groups_);
+    for (std::uint32_t group = 0; group < active_groups_; ++group) {
+      TRY_ASSIGN(lists[group],
+                 wire::read_applied_writes([&](std::uint64_t from) -> Result<std::string> {
+                   TRY_ASSIGN(wire::Reply reply,
+                              group == 0 ? client_->applied_writes(stream, from, timeout)
+                                         : client_->group_writes(stream, from, group, timeout));
+                   TRY(check_ok("applied_writes", reply));
+                   return std::move(reply.page);
+                 }));
+    }
+    return active_groups_ == 1 ? std::move(lists.front()) : wire::merge_groups(lists);
+  }
+
+  Result<wire::GroupLeaders> groups(Timeout timeout) override {
+    TRY(ensure_groups(timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->groups(timeout));
+    TRY(check_ok("groups", reply));
+    return wire::GroupLeaders::read(std::as_bytes(std::span(reply.page)));
+  }
+
+  Result<void> start_groups(std::uint32_t count, Timeout timeout) override {
+    TRY(ensure_groups(timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->start_groups(count, active_groups_, timeout));
+    const auto accepted = check_ok("start_groups", reply);
+    return accepted ? accepted : accepted.failure().as(ErrorCode::kUnsupported);
+  }
+
+  Result<void> spread_groups(Timeout timeout) override {
+    TRY(ensure_groups(timeout));
+    TRY_ASSIGN(const wire::Reply reply, client_->spread_groups(timeout));
+    return check_ok("spread_groups", reply);
   }
 
   Result<std::uint64_t> delay_apply(std::chrono::nanoseconds delay, Timeout timeout) override {
@@ -120,6 +150,13 @@ class WireProbe final : public StatusProbe {
                : Error::unsupported("it does not speak version 3 of the wire protocol");
   }
 
+  Result<void> ensure_groups(Timeout timeout) {
+    TRY(ensure_connected(timeout));
+    return client_->hello().version >= wire::kGroupsVersion
+               ? Result<void>()
+               : Error::unsupported("it does not speak version 5 of the wire protocol");
+  }
+
   Result<void> change(const wire::Change& change, Timeout timeout) {
     TRY(ensure_changeable(timeout));
     TRY_ASSIGN(const wire::Reply reply, client_->change_members(change, timeout));
@@ -146,13 +183,14 @@ class WireProbe final : public StatusProbe {
   }
 
   net::Endpoint endpoint_;
+  std::uint32_t active_groups_;
   std::optional<wire::Client> client_;
 };
 
 }  // namespace
 
-Result<Probes> make_wire_probes(const StatusSource& /*source*/, const Endpoints& endpoints) {
-  return make_each<WireProbe>(endpoints);
+Result<Probes> make_wire_probes(const StatusSource& source, const Endpoints& endpoints) {
+  return make_each<WireProbe>(endpoints, source.active_groups);
 }
 
 }  // namespace raftperf::cluster

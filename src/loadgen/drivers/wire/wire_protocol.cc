@@ -17,6 +17,7 @@ extern constexpr Protocol kWireProtocol{.name = "wire",
                                         .is_for_measuring = true,
                                         .client_cpu_us = 0.44,
                                         .member_control = MemberControl::kAtLeader,
-                                        .delays_apply = true};
+                                        .delays_apply = true,
+                                        .has_groups = true};
 
 }  // namespace raftperf::drivers

@@ -84,6 +84,7 @@ struct Protocol {
                                                      const net::Endpoint& member) = nullptr;
   MemberControl member_control = MemberControl::kNone;
   bool delays_apply = false;          ///< Its probe implements `StatusProbe::delay_apply`.
+  bool has_groups = false;            ///< Its probe implements `StatusProbe::groups`.
   bool counts_by_prefix = false;      ///< Its operation count covers the run's prefix only.
   bool reads_own_copy = false;        ///< Each member answers a read from its own copy.
   bool always_reports_state = false;  ///< Every server of this protocol responds to the probe.

@@ -13,6 +13,7 @@
 #include "drivers/status_source.h"
 #include "net/socket.h"
 #include "wire/cpp/applied_writes.h"
+#include "wire/cpp/groups.h"
 
 namespace raftperf::cluster {
 
@@ -45,6 +46,7 @@ struct NodeStatus {
   bool is_learner = false;
   bool has_ledger = false;     ///< It lists the appends that it applied (wire/SPEC.md section 7).
   bool keeps_ballast = false;  ///< See section 9 there.
+  bool has_sums = false;       ///< Its indexes and totals are sums over several groups.
 };
 
 /// The sets of voters that a member is in, as bits. Outside a joint change the two are the same.
@@ -127,6 +129,15 @@ class StatusProbe {
     return Error::unsupported("this protocol cannot delay applying");
   }
 
+  // Many groups (wire/SPEC.md section 12).
+
+  virtual Result<wire::GroupLeaders> groups(Timeout /*timeout*/) { return has_one_group(); }
+  /// Done means that it has begun, as for the next.
+  virtual Result<void> start_groups(std::uint32_t /*count*/, Timeout /*timeout*/) {
+    return has_one_group();
+  }
+  virtual Result<void> spread_groups(Timeout /*timeout*/) { return has_one_group(); }
+
   /// Creates what must exist before clients can write below the source's prefix.
   virtual Result<void> prepare_keys(Timeout /*timeout*/) { return {}; }
 
@@ -162,6 +173,7 @@ class StatusProbe {
   virtual Result<void> read(Timeout /*timeout*/) { return unsupported(); }
 
  private:
+  static Error has_one_group() { return Error::unsupported("this protocol has only one group"); }
   static Error unsupported() {
     return Error::unsupported("this protocol cannot change its members");
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
@@ -29,7 +30,8 @@ struct StatusSource {
   std::map<std::string, std::string> settings;
   std::string prefix;   ///< The run's key prefix, ending in a slash; empty: the protocol's default.
   bool counts = false;  ///< Report operation count and checksum even where that is expensive.
-  bool via_proxy = false;  ///< An address may lead to a different member on each request.
+  bool via_proxy = false;           ///< An address may lead to a different member on each request.
+  std::uint32_t active_groups = 1;  ///< A status has the sums of so many Raft groups.
 };
 
 void to_json(nlohmann::json& json, const StatusSource& source);

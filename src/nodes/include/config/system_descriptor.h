@@ -99,6 +99,14 @@ struct SystemDescriptor {
     std::uint64_t overhead = 0;
   };
 
+  /// Whether its nodes can run many Raft groups (wire/SPEC.md section 12).
+  struct Groups {
+    bool is_supported = false;
+    std::string reason{};                        ///< Why they cannot; may be empty.
+    std::map<std::string, std::string> knobs{};  ///< Defaults for a run with several.
+    std::uint64_t heap_each = 0;                 ///< Added to the knob `heap` for each group.
+  };
+
   /// Knobs that may suit long round trips better than their defaults. `explain` tries them.
   std::map<std::string, std::string> distant{};
 
@@ -189,6 +197,7 @@ struct SystemDescriptor {
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
   Snapshots snapshots;
   std::vector<PayloadLimit> payload_limits{};
+  Groups groups{};
   Elections elections{};
   std::map<std::string, Variation> variations{};
   std::map<std::string, Defect> defects{};

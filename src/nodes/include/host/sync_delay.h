@@ -28,8 +28,10 @@ class SyncDelay {
 
   /// Changes the delay of each later call; it is 0 at first.
   void add(std::chrono::nanoseconds delay) { delay_ns_ += delay.count(); }
+  /// Later calls wait while so many are being delayed; 0, as at first, means no limit.
+  void set_concurrency(std::uint64_t limit) { concurrency_ = limit; }
   [[nodiscard]] std::uint64_t delayed_calls() const { return delayed_; }
-  /// The total time for which the delayed calls were really held.
+  /// The total time for which the delayed calls were really held, without that wait.
   [[nodiscard]] std::uint64_t held_ns() const { return held_ns_; }
   /// The calls that `FailedSyncs` has taken for retries.
   [[nodiscard]] std::uint64_t retries() const { return retries_; }
@@ -47,6 +49,7 @@ class SyncDelay {
   void stop();
 
   std::atomic<std::int64_t> delay_ns_ = 0;
+  std::atomic<std::uint64_t> concurrency_ = 0;
   std::atomic<std::uint64_t> delayed_ = 0;
   std::atomic<std::uint64_t> held_ns_ = 0;
   std::atomic<std::uint64_t> retries_ = 0;

@@ -3,7 +3,7 @@
 // One specification for each figure: {kind, data}, drawn `width` px wide altogether.
 const figures = (() => {
   "use strict";
-  const drawers = { ...rateCharts, ...runCharts, ...waitCharts.drawers };
+  const drawers = { ...rateCharts, ...runCharts, ...waitCharts.drawers, ...groupCharts };
 
   const kNamed = new Set(["latency", "achieved", "failed", "share", "sensitivity"]);
   const isMultiple = ({ kind, data }) => kind === "latency" && data.panels;
@@ -38,6 +38,8 @@ const figures = (() => {
         return { ...base, left: wide ? 150 : 110, right: 64, top: 8, height: 32 * data.rows.length };
       case "deployments":
         return { ...base, bottom: 28, height: wide ? 380 : 280 };
+      case "groups":
+        return { ...base, top: 20 };
       case "ranges": {
         const beside = wide && !data.rows.some(isLong);
         return { ...base, left: beside ? 230 : 8, right: 24, top: 24, bottom: 28,

@@ -55,6 +55,16 @@ struct Look {
   bool can_serve = false;  ///< A leader answers, and enough of the others for it to commit.
 };
 
+/// Raft groups that had no leader when a wait for them ended.
+struct LeaderlessGroups {
+  std::uint64_t count = 0;
+  std::uint64_t of = 0;
+  std::uint64_t first = 0;  ///< The lowest index among them.
+  double at_s = 0;
+  double waited_s = 0;
+  bool is_at_start = false;  ///< Otherwise the wait followed the load.
+};
+
 struct Evidence {
   Limits limits{};
   bool may_stop_slowly = false;  ///< The faults can keep a node from handing over at a SIGTERM.
@@ -73,6 +83,7 @@ struct Evidence {
   std::vector<record::StuckReplica> stuck{};
   double stuck_at_s = 0;
   std::string final_write_error{};
+  LeaderlessGroups leaderless{};
 
   std::vector<cluster::NodeEnding> exits_at_stop{};  ///< After the last SIGTERM.
 };

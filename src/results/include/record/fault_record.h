@@ -127,7 +127,8 @@ struct SyncTimeRecord {
   /// The outcome of the write that was tried before the load; empty if an earlier run of the
   /// cluster tried it.
   std::string first_write{};
-  bool has_unseen_syncs = false;  ///< A node has used O_SYNC, O_DSYNC or io_uring.
+  bool has_unseen_syncs = false;               ///< A node has used O_SYNC, O_DSYNC or io_uring.
+  std::optional<std::uint64_t> concurrency{};  ///< The most syncs of a node at once; none: any.
 };
 
 /// The values of `SyncTimeRecord::first_write`.

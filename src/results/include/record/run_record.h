@@ -18,6 +18,7 @@
 #include "record/cost_record.h"
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
+#include "record/groups_record.h"
 #include "record/stall_record.h"
 #include "record/target.h"
 
@@ -382,6 +383,7 @@ struct RunRecord {
   std::vector<FlamegraphRecord> flamegraphs;
   std::optional<NetworkRecord> network;
   std::optional<SyncTimeRecord> sync_time{};
+  std::optional<GroupsRecord> groups{};     ///< None with one group.
   std::vector<NodeCostRecord> cost;         ///< By node.
   std::shared_ptr<const Json> environment;  ///< An object, for people; null: not captured.
 

@@ -208,6 +208,26 @@ struct SweepRow : Conditions {
   std::string disk_reaction;        ///< The last `record::FaultRecord::reaction`.
   std::optional<double> exposed_s;  ///< The total of `record::JoinRecord::exposed_s`.
 
+  // As `record::GroupsRecord`; absent with one group.
+  std::optional<std::uint64_t> groups;
+  std::optional<std::uint64_t> active_groups;
+  std::optional<double> groups_election_s;
+  std::optional<std::uint64_t> groups_room;
+  std::string groups_scarcest;
+  std::optional<std::uint64_t> groups_without_leader;
+  std::optional<double> node_memory_bytes;
+  std::optional<double> node_cores;
+  std::optional<double> node_threads;
+  std::optional<double> node_descriptors;
+  std::optional<double> node_packets_per_s;
+  std::optional<double> node_entries_per_sync;
+  // As the `record::GroupFailoverRecord` that took longest.
+  std::optional<std::uint64_t> failover_groups;
+  std::optional<std::uint64_t> failover_kept_leader;
+  std::optional<double> failover_half_s;
+  std::optional<double> failover_p99_s;
+  std::optional<double> failover_all_s;
+
   // Only a series knows these, so they are in no record.
   /// The CPU time that the nodes used while they had no load, between the run's turns or since
   /// their previous run, divided by that time.

@@ -78,7 +78,7 @@ Result<void> check_executable(const Fault& fault, const Controls& controls) {
 
 }  // namespace
 
-extern const Kind kRollingRestart{.needs = {.durable_log = true, .program = true},
+extern const Kind kRollingRestart{.needs = {.durable_log = true, .handover = true, .program = true},
                                   .halts = true,
                                   .parse = parse_rolling_restart,
                                   .prepare = check_executable,

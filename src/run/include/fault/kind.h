@@ -32,6 +32,7 @@ struct Needs {
   bool sync_delay = false;       ///< Disk syncs can be delayed, failed or held.
   bool apply_delay = false;      ///< A node can be asked to apply writes more slowly.
   bool leader_transfer = false;  ///< The system can be asked for another leader.
+  bool handover = false;         ///< A leader that is told to stop transfers its leadership first.
   bool program = false;          ///< The argument, if there is one, names a program.
   bool membership = false;    ///< Members can be removed and added. One such fault runs at a time.
   bool spare_node = false;    ///< A further node waits to join.

@@ -37,6 +37,12 @@ struct NodeBytes {
   std::uint64_t log = 0;
 };
 
+/// The Raft groups of each node. `ClientPlan::status_protocol` has the number of active ones too.
+struct GroupsPlan {
+  std::uint32_t count = 1;
+  std::uint32_t active = 1;
+};
+
 /// Everything that the client of a measurement needs, with every option resolved. A fleet's client
 /// receives all of it.
 struct ClientPlan {
@@ -45,6 +51,7 @@ struct ClientPlan {
   ObjectsPlan objects;
   std::string check_perf;  ///< The size of that workload; empty for any other.
   NodeBytes node_bytes{};
+  GroupsPlan groups{};
 
   analysis::Target target;
 

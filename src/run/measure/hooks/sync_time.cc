@@ -19,6 +19,10 @@ Result<SupervisedFault> delay_syncs(const SessionContext& context, std::chrono::
 
 Result<void> SyncDelay::delay() {
   TRY_ASSIGN(delay_, delay_syncs(context_, context_.plan.faults.sync_time));
+  if (const std::uint64_t limit = context_.plan.faults.sync_concurrency; limit > 0) {
+    TRY_ASSIGN(limit_, SupervisedFault::apply_to_all(context_.running.keepers,
+                                                     fmt::format("limit-syncs {}", limit)));
+  }
   return {};
 }
 
@@ -35,6 +39,9 @@ record::SyncTimeRecord SyncDelay::finish(record::SyncTimeRecord measured) {
     measured.has_unseen_syncs = nodes && *nodes > 0;
   }
   measured.requested_us = std::chrono::duration<double, std::micro>(requested).count();
+  if (limit_) {
+    measured.concurrency = context_.plan.faults.sync_concurrency;
+  }
   const auto count = count_.value().undo();
   if (const auto held_ns = held_.value().undo(); count && held_ns && *count > 0) {
     measured.syncs = *count;

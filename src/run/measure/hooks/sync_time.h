@@ -34,6 +34,7 @@ class SyncDelay {
  private:
   const SessionContext& context_;
   std::optional<fault::SupervisedFault> delay_;
+  std::optional<fault::SupervisedFault> limit_;
   std::optional<fault::SupervisedFault> count_;
   std::optional<fault::SupervisedFault> held_;
 };

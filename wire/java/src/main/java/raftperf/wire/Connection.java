@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * A client's socket, with a thread that reads it and one that writes it, so that no thread of the
- * library ever waits for a client. Its monitor is taken after the server's.
+ * library ever waits for a client. Its monitor is taken after the host's.
  */
 final class Connection {
   static final long LINGER_MS = 300;
@@ -23,7 +23,7 @@ final class Connection {
   private static final int OUTPUT_MAX = 1 << 20; // unsent bytes above which a client is not read
 
   private final Socket socket;
-  private final Server server;
+  private final Host host;
   private final CountDownLatch inputEnded = new CountDownLatch(1);
   private boolean isGreeted; // the reading thread's
 
@@ -32,9 +32,9 @@ final class Connection {
   private int pending;
   private boolean isClosing; // once the output is sent
 
-  Connection(Socket socket, Server server) {
+  Connection(Socket socket, Host host) {
     this.socket = socket;
-    this.server = server;
+    this.host = host;
   }
 
   void start() {
@@ -136,7 +136,7 @@ final class Connection {
       malformed = e;
     }
     if (!requests.isEmpty()) {
-      server.handle(this, requests);
+      host.handle(this, requests);
     }
     if (malformed != null) {
       Events.log("malformed", "connection", this, "reason", malformed.getMessage());
@@ -171,7 +171,7 @@ final class Connection {
     } catch (IOException e) {
       close();
     }
-    server.forget(this);
+    host.forget(this);
   }
 
   /** Waits for replies and returns them; returns none once the connection is to be closed. */

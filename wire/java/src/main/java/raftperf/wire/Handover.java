@@ -49,7 +49,7 @@ final class Handover {
     }
   }
 
-  private static boolean listens(Options.Address address) {
+  static boolean listens(Options.Address address) {
     try (Socket socket = new Socket()) {
       socket.connect(address.resolve(), CONNECT_TIMEOUT_MS);
       return true;

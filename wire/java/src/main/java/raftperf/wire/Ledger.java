@@ -25,10 +25,20 @@ public final class Ledger {
 
   private final List<Stream> streams = new ArrayList<>(); // the newest first
   private long streamsBegun;
+  private int activeGroups = 1;
+
+  static boolean isIdentity(long id, long number) {
+    return id >>> 32 == STREAM_TAG && number >>> WRITE_NUMBER_BITS == 0;
+  }
+
+  /** Later numbers are listed as SPEC.md, section 12 says. */
+  void setActiveGroups(int count) {
+    activeGroups = count;
+  }
 
   /** Takes the first two words of a payload, and what the append adds to the checksum. */
   public void record(long id, long number, long mix) {
-    if (id >>> 32 != STREAM_TAG || number >>> WRITE_NUMBER_BITS != 0) {
+    if (!isIdentity(id, number)) {
       return;
     }
     Stream stream = find(id);
@@ -42,7 +52,9 @@ public final class Ledger {
     long product = (stream.chain ^ mix) * 0x9E3779B97F4A7C15L;
     stream.chain = product ^ (product >>> 32);
     stream.writeCount++;
-    stream.add(number, number + 1);
+    long listed = activeGroups == 1 ? number
+        : number % activeGroups * ((1L << WRITE_NUMBER_BITS) / activeGroups) + number / activeGroups;
+    stream.add(listed, listed + 1);
   }
 
   /** The body of the reply to applied_writes. */

@@ -37,10 +37,11 @@ public final class Program {
     try {
       ServerSocket listener = listen(options.listen());
       Files.createDirectories(options.dir());
-      Server server = new Server(options);
-      Raft raft = starter.start(server, options, settings);
-      server.serve(listener, raft);
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(listener, server, raft, options)));
+      Host host = new Host(options);
+      host.groups().readCounts();
+      Raft raft = starter.start(host.groups().server(0), options, settings);
+      host.serve(listener, raft);
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(listener, host, raft, options)));
     } catch (IOException | RuntimeException e) {
       fail(system, describe(e), 1);
     }
@@ -61,12 +62,12 @@ public final class Program {
     return listener;
   }
 
-  private static void stop(ServerSocket listener, Server server, Raft raft, Options options) {
+  private static void stop(ServerSocket listener, Host host, Raft raft, Options options) {
     try {
       listener.close();
-      server.drain(options.drainTimeout());
+      host.drain(options.drainTimeout());
       Handover.perform(raft, options);
-      server.closeConnections();
+      host.closeConnections();
     } catch (IOException | InterruptedException e) {
       Events.log("drain_failed", "reason", e);
     }

@@ -94,8 +94,8 @@ final class Replies {
         .putLong(totals.operationCount()).putLong(totals.checksum()).putLong(runToken);
   }
 
-  void appliedWrites(long id, byte[] page) {
-    header(Kind.APPLIED_WRITES, id, Outcome.OK, page.length).put(page);
+  void bytes(Kind kind, long id, byte[] body) {
+    header(kind, id, Outcome.OK, body.length).put(body);
   }
 
   void members(long id, Members members) {

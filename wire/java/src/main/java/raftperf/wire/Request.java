@@ -17,7 +17,8 @@ record Request(Kind kind, long id, ByteBuffer body) {
   enum Kind {
     HELLO(12, 12), APPEND(1, BODY_MAX), COMPARE_AND_SET(24, 24), GET(8, 8), STATUS(0, 0),
     TRANSFER_LEADER(4, 4), APPLIED_WRITES(16, 16), MEMBERS(0, 0), CHANGE_MEMBERS(16, 520),
-    PUT(9, BODY_MAX), GET_VALUE(8, 8), DELAY_APPLY(8, 8);
+    PUT(9, BODY_MAX), GET_VALUE(8, 8), DELAY_APPLY(8, 8), GROUPS(0, 0), START_GROUPS(8, 8),
+    SPREAD_GROUPS(0, 0), GROUP_WRITES(24, 24);
 
     private static final Kind[] ALL = values();
     private final int bodyMin;
@@ -30,6 +31,10 @@ record Request(Kind kind, long id, ByteBuffer body) {
 
     int code() {
       return ordinal() + 1;
+    }
+
+    boolean controlsGroups() {
+      return this == GROUPS || this == START_GROUPS || this == SPREAD_GROUPS;
     }
 
     boolean isRead() {

@@ -14,7 +14,11 @@ import raftperf.wire.Request.Kind;
  * the store, the ballast, and the count, checksum and ledger of the operations. Not thread-safe.
  */
 final class State {
-  record Totals(long operationCount, long checksum) {}
+  record Totals(long operationCount, long checksum) {
+    Totals plus(Totals other) {
+      return new Totals(operationCount + other.operationCount, checksum + other.checksum);
+    }
+  }
 
   static final int REGISTER_SIZE = 2 * Long.BYTES;
   private static final long BALLAST_TAG = 0x005453414c4c4142L;
@@ -40,6 +44,10 @@ final class State {
     this.ledger = ledger;
     this.ballast = ballast;
     this.store = store;
+  }
+
+  void setActiveGroups(int count) {
+    ledger.setActiveGroups(count);
   }
 
   Totals totals() {

@@ -36,7 +36,8 @@ class ServerTest implements Raft {
       0, Collections.nCopies(3, ADDRESS), ADDRESS, Path.of(""), 42, PENDING_MAX, Duration.ZERO, 3,
       null, Duration.ZERO);
 
-  private final Server server = new Server(OPTIONS);
+  private final Host host = new Host(OPTIONS);
+  private final Server server = host.groups().server(0);
   private final BlockingQueue<byte[]> proposed = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Boolean>> confirming = new LinkedBlockingQueue<>();
   private final BlockingQueue<Integer> transfers = new LinkedBlockingQueue<>();
@@ -49,7 +50,7 @@ class ServerTest implements Raft {
   @BeforeEach
   void connect() throws IOException {
     listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    server.serve(listener, this);
+    host.serve(listener, this);
     client = greet(1);
     assertEquals(42, expect(0, Outcome.OK).getLong(8));
   }
@@ -204,7 +205,7 @@ class ServerTest implements Raft {
 
   @Test
   void boundsTheBytesInFlight() throws Exception {
-    checkLimit(Server.PENDING_BYTES_MAX >> 20, new byte[(1 << 20) - Request.HEADER_SIZE]);
+    checkLimit(Host.PENDING_BYTES_MAX >> 20, new byte[(1 << 20) - Request.HEADER_SIZE]);
   }
 
   @Test
@@ -254,8 +255,8 @@ class ServerTest implements Raft {
     byte[] entry = proposed.take();
     synchronized (server) { // the entry is applied only once the drain waits
       Threads.start("apply", () -> server.apply(1, ByteBuffer.wrap(entry)));
-      server.drain(Duration.ofDays(1));
-      server.closeConnections();
+      host.drain(Duration.ofDays(1));
+      host.closeConnections();
     }
     expect(1, Outcome.OK);
     expectEnd();

@@ -11,7 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -32,19 +34,21 @@ import raftperf.wire.Events;
 import raftperf.wire.Members;
 import raftperf.wire.Options;
 import raftperf.wire.Program;
+import raftperf.wire.Raft;
 import raftperf.wire.Reconfigurable;
 import raftperf.wire.Server;
+import raftperf.wire.Sharded;
 import raftperf.wire.Threads;
 
 /** raftperf-ratis-server: Apache Ratis behind the wire protocol. */
-public final class RatisNode implements Reconfigurable {
-  private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0, 1));
-
+public final class RatisNode implements Reconfigurable, Sharded {
+  private final RaftGroupId group;
   private final Server server;
   private final Machine machine;
+  private final Options options;
+  private final Settings settings;
   private final boolean readsUseLog;
   private final int entrySizeMax;
-  private final List<Options.Address> addresses;
   private final RaftServer raft;
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol submissions;
@@ -55,24 +59,57 @@ public final class RatisNode implements Reconfigurable {
   private final Executor writer = Threads.executor("submit");
 
   public static void main(String[] arguments) throws InterruptedException {
-    Program.run("ratis", arguments, Settings::read, RatisNode::new);
+    Program.run("ratis", arguments, Settings::read, RatisNode::startFirst);
   }
 
-  private RatisNode(Server server, Options options, Settings settings) throws IOException {
-    this.server = server;
-    machine = new Machine(server);
-    readsUseLog = settings.readsUseLog();
-    entrySizeMax = settings.entrySizeMax();
-    addresses = options.nodes();
-    raft = RaftServer.newBuilder()
-        .setServerId(peer(options.member()).getId())
-        .setGroup(RaftGroup.valueOf(GROUP, peers(options.firstMembers())))
+  /** One RaftServer runs all groups. After a restart, it finds them in its directory. */
+  private static Raft startFirst(Server server, Options options, Settings settings)
+      throws IOException {
+    RaftServer raft = RaftServer.newBuilder()
+        .setServerId(peer(options, options.member()).getId())
+        .setGroup(firstMembers(0, options))
         .setOption(RaftStorage.StartupOption.RECOVER)
         .setProperties(settings.properties(options))
-        .setStateMachine(machine)
+        .setStateMachineRegistry(
+            id -> new Machine(server.ofGroup((int) id.getUuid().getLeastSignificantBits() - 1)))
         .build();
     raft.start();
-    division = raft.getDivision(GROUP);
+    return new RatisNode(idOf(0), server, options, settings, raft);
+  }
+
+  private static RaftGroupId idOf(int group) {
+    return RaftGroupId.valueOf(new UUID(0, group + 1));
+  }
+
+  private static RaftGroup firstMembers(int group, Options options) {
+    return RaftGroup.valueOf(idOf(group), peers(options, options.firstMembers()));
+  }
+
+  @Override
+  public Raft startGroup(int index, Server state) throws IOException {
+    RaftGroupId id = idOf(index);
+    if (StreamSupport.stream(raft.getGroupIds().spliterator(), false).noneMatch(id::equals)) {
+      boolean formats = false;
+      RaftClientReply reply = raft.groupManagement(GroupManagementRequest.newAdd(
+          client, raft.getId(), lastCall.incrementAndGet(), firstMembers(index, options), formats));
+      if (!reply.isSuccess()) {
+        throw reply.getException();
+      }
+    }
+    return new RatisNode(id, state, options, settings, raft);
+  }
+
+  private RatisNode(RaftGroupId group, Server server, Options options, Settings settings,
+      RaftServer raft) throws IOException {
+    this.group = group;
+    this.server = server;
+    this.options = options;
+    this.settings = settings;
+    this.raft = raft;
+    readsUseLog = settings.readsUseLog();
+    entrySizeMax = settings.entrySizeMax();
+    division = raft.getDivision(group);
+    machine = (Machine) division.getStateMachine();
     machine.setLog(division.getRaftLog());
     // RaftServer passes each request to a thread pool and waits for it. From one thread, that
     // would cost two context switches for each write, one write after the other.
@@ -148,7 +185,7 @@ public final class RatisNode implements Reconfigurable {
       long call, RaftClientRequest.Type type, Message message) {
     try {
       return submissions.submitClientRequestAsync(RaftClientRequest.newBuilder()
-          .setClientId(client).setCallId(call).setServerId(raft.getId()).setGroupId(GROUP)
+          .setClientId(client).setCallId(call).setServerId(raft.getId()).setGroupId(group)
           .setType(type).setMessage(message).build());
     } catch (IOException | IllegalStateException e) { // the latter if a role ends during the call
       return CompletableFuture.failedFuture(e);
@@ -164,8 +201,8 @@ public final class RatisNode implements Reconfigurable {
       return;
     }
     try {
-      raft.transferLeadershipAsync(new TransferLeadershipRequest(client, raft.getId(), GROUP,
-          lastCall.incrementAndGet(), peer(successor).getId(), defaultTimeout))
+      raft.transferLeadershipAsync(new TransferLeadershipRequest(client, raft.getId(), group,
+          lastCall.incrementAndGet(), peer(options, successor).getId(), defaultTimeout))
           .whenComplete((reply, error) -> {
             if (error != null || !reply.isSuccess()) {
               logFailedTransfer(to, error == null ? reply.getException() : error);
@@ -176,13 +213,13 @@ public final class RatisNode implements Reconfigurable {
     }
   }
 
-  private RaftPeer peer(long member) {
-    return RaftPeer.newBuilder()
-        .setId("n" + member).setAddress(addresses.get(Members.nodeOf(member)).toString()).build();
+  private static RaftPeer peer(Options options, long member) {
+    return RaftPeer.newBuilder().setId("n" + member)
+        .setAddress(options.nodes().get(Members.nodeOf(member)).toString()).build();
   }
 
-  private List<RaftPeer> peers(Collection<Long> members) {
-    return members.stream().map(this::peer).toList();
+  private static List<RaftPeer> peers(Options options, Collection<Long> members) {
+    return members.stream().map(each -> peer(options, each)).toList();
   }
 
   private static long member(RaftPeerId id) {
@@ -209,10 +246,10 @@ public final class RatisNode implements Reconfigurable {
     if (change.action() == Change.Action.ADD_LEARNER) {
       throw new IllegalArgumentException("this server has no learners");
     }
-    List<RaftPeer> voters = peers(change.votersAfter(members().voters()));
+    List<RaftPeer> voters = peers(options, change.votersAfter(members().voters()));
     try {
       return raft.setConfigurationAsync(new SetConfigurationRequest(
-          client, raft.getId(), GROUP, lastCall.incrementAndGet(), voters))
+          client, raft.getId(), group, lastCall.incrementAndGet(), voters))
           .thenCompose(reply -> reply.isSuccess() ? CompletableFuture.completedFuture(true)
               : CompletableFuture.failedFuture(reply.getException()));
     } catch (IOException e) {

@@ -34,37 +34,57 @@ import raftperf.wire.Events;
 import raftperf.wire.Members;
 import raftperf.wire.Options;
 import raftperf.wire.Program;
+import raftperf.wire.Raft;
 import raftperf.wire.Reconfigurable;
 import raftperf.wire.Server;
+import raftperf.wire.Sharded;
 
 /** raftperf-sofajraft-server: SOFAJRaft behind the wire protocol. */
-public final class JRaftNode implements Reconfigurable {
+public final class JRaftNode implements Reconfigurable, Sharded {
   private final Server server;
   private final Machine machine;
   private final boolean readsUseLog;
   private final List<Options.Address> addresses;
+  private final Options options;
+  private final Settings knobs;
+  private final RpcServer rpc; // all groups share it
   private final Node node;
 
   public static void main(String[] arguments) throws InterruptedException {
-    Program.run("sofajraft", arguments, Settings::read, JRaftNode::new);
+    Program.run("sofajraft", arguments, Settings::read, JRaftNode::startFirst);
   }
 
-  private JRaftNode(Server server, Options options, Settings knobs) throws IOException {
-    this.server = server;
-    machine = new Machine(server, knobs);
-    readsUseLog = knobs.readsUseLog();
-    NodeOptions settings = knobs.node();
-    addresses = options.nodes();
-    settings.setFsm(machine);
-    settings.setInitialConf(configuration(options.firstMembers()));
-    settings.setLogUri(options.dir().resolve("log").toString());
-    settings.setRaftMetaUri(options.dir().resolve("meta").toString());
-    settings.setSnapshotUri(options.dir().resolve("snapshot").toString());
+  private static Raft startFirst(Server server, Options options, Settings knobs) throws IOException {
     loadRocksDb();
     knobs.registerLogOptions();
-    node = new RaftGroupService(
-        "raftperf", peer(options.member()), settings, rpcServer(options.address())).start();
+    return new JRaftNode(0, server, options, knobs, rpcServer(options.address()));
+  }
+
+  private JRaftNode(int group, Server server, Options options, Settings knobs, RpcServer rpc)
+      throws IOException {
+    this.server = server;
+    this.options = options;
+    this.knobs = knobs;
+    this.rpc = rpc;
+    readsUseLog = knobs.readsUseLog();
+    addresses = options.nodes();
+    boolean isFirst = group == 0;
+    Path dir = isFirst ? options.dir() : Files.createDirectories(options.dir().resolve("group" + group));
+    NodeOptions settings = knobs.forGroup(!isFirst);
+    machine = new Machine(server, knobs, settings, isFirst);
+    settings.setFsm(machine);
+    settings.setInitialConf(configuration(options.firstMembers()));
+    settings.setLogUri(dir.resolve("log").toString());
+    settings.setRaftMetaUri(dir.resolve("meta").toString());
+    settings.setSnapshotUri(dir.resolve("snapshot").toString());
+    String name = isFirst ? "raftperf" : "raftperf" + group;
+    node = new RaftGroupService(name, peer(options.member()), settings, rpc, !isFirst).start(isFirst);
     machine.setNode(node);
+  }
+
+  @Override
+  public Raft startGroup(int group, Server state) throws IOException {
+    return new JRaftNode(group, state, options, knobs, rpc);
   }
 
   /** Left to itself, RocksDB unpacks its native code to a file that SIGKILL leaves behind. */

@@ -5,10 +5,12 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
@@ -27,14 +29,18 @@ final class Machine extends StateMachineAdapter {
   private final Server server;
   private final Executor snapshots = Threads.executor("snapshot");
   private final Settings settings;
+  private final NodeOptions options;
+  private final boolean isFirst;
   private volatile Node node; // null until the library has started
   private volatile long term;
   private volatile boolean isLeading;
   private int sinceSnapshot;
 
-  Machine(Server server, Settings settings) {
+  Machine(Server server, Settings settings, NodeOptions options, boolean isFirst) {
     this.server = server;
     this.settings = settings;
+    this.options = options;
+    this.isFirst = isFirst;
   }
 
   void setNode(Node started) {
@@ -57,7 +63,8 @@ final class Machine extends StateMachineAdapter {
    */
   @Override
   public void onApply(Iterator entries) {
-    settings.allowPause(); // Not at an election: a leader that is still cold may step down again.
+    // Not at an election: a leader that is still cold may step down again.
+    settings.allowPause(options);
     for (; entries.hasNext(); entries.next()) {
       if (entries.getData().hasRemaining()) {
         server.apply(entries.getIndex(), entries.getData());
@@ -71,6 +78,14 @@ final class Machine extends StateMachineAdapter {
     if (sinceSnapshot >= settings.snapshotThreshold() && node != null) {
       sinceSnapshot = 0;
       snapshots.execute(() -> node.snapshot(null));
+    }
+  }
+
+  /** An idle group applies nothing but the configuration that each new leader commits. */
+  @Override
+  public void onConfigurationCommitted(Configuration members) {
+    if (!isFirst) {
+      settings.allowPause(options);
     }
   }
 

@@ -50,12 +50,26 @@ record Settings(NodeOptions node, int snapshotThreshold, Optional<Integer> write
         readMode.equals("log"));
   }
 
+  /** New options for one group. With shared timers, it starts no thread for them. */
+  NodeOptions forGroup(boolean sharesTimers) {
+    NodeOptions group = new NodeOptions();
+    group.setRaftOptions(node.getRaftOptions());
+    group.setElectionTimeoutMs(node.getElectionTimeoutMs());
+    group.setSnapshotIntervalSecs(node.getSnapshotIntervalSecs());
+    group.setSharedTimerPool(sharesTimers);
+    group.setSharedElectionTimer(sharesTimers);
+    group.setSharedVoteTimer(sharesTimers);
+    group.setSharedStepDownTimer(sharesTimers);
+    group.setSharedSnapshotTimer(sharesTimers);
+    return group;
+  }
+
   /**
    * Extends the leader's lease and the followers' timeout. Unlike Node.resetElectionTimeoutMs, it
    * leaves the intervals of heartbeats and timers as they are.
    */
-  void allowPause() {
-    node.setElectionTimeoutMs(pausedTimeoutMs);
+  void allowPause(NodeOptions group) {
+    group.setElectionTimeoutMs(pausedTimeoutMs);
   }
 
   /** Sets the options of the library's log. RocksDB's native code must be loaded. */
