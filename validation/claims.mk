@@ -54,6 +54,10 @@ validate-knobs validate-shares validate-handover: build
 validate-store: build
 	node validation/store.mjs $(BUILD)/raftperf $(systems)$(BASELINE:%= --baseline %)$(if $(filter-out 0,$(QUICK)), --quick)
 
+#: groups     whether the cost of an idle Raft group of SYSTEMS repeats within 15 %; resumes; QUICK=1
+validate-groups: build
+	node validation/groups.mjs $(BUILD)/raftperf $(systems)$(if $(filter-out 0,$(QUICK)), --quick)
+
 #: branch     whether a library with a delay of 1 ms is reported as worse, and a copy is not; resumes; QUICK=1
 validate-branch:
 	node validation/branch.mjs $(BUILD)$(if $(filter-out 0,$(QUICK)), --quick)

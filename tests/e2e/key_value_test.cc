@@ -5,6 +5,7 @@
 
 #include "host/process.h"
 #include "tests/e2e/fixture.h"
+#include "tests/e2e/library_test_base.h"
 
 namespace raftperf::e2e {
 namespace {
@@ -91,16 +92,7 @@ TEST_F(LibraftTest, AStoreThatCannotFitIsRefusedBeforeANodeStarts) {
   EXPECT_FALSE(has(ended.err, "starting")) << ended.err;
 }
 
-class LibraryStore : public ToolTest, public ::testing::WithParamInterface<std::string> {
- protected:
-  void SetUp() override {
-    for (const auto& system : nlohmann::json::parse(run({"systems", "--json"}).out)) {
-      if (system.at("name") == GetParam() && system.at("built") == false) {
-        GTEST_SKIP() << system.at("remedy").get<std::string>();
-      }
-    }
-  }
-};
+using LibraryStore = LibraryTest;
 
 TEST_P(LibraryStore, KeepsEveryPutOfAMixedLoadThroughASlowFollowerAndALeaderCrash) {
   const Ended ended = start({"run",          GetParam(),
@@ -130,11 +122,7 @@ INSTANTIATE_TEST_SUITE_P(Of, LibraryStore,
                          ::testing::Values("aeron", "braft", "dragonboat", "etcd-raft",
                                            "hashicorp-raft", "libraft", "openraft", "raft-rs",
                                            "ratis", "sofajraft"),
-                         [](const auto& system) {
-                           std::string name = system.param;
-                           std::ranges::replace(name, '-', '_');
-                           return name;
-                         });
+                         name_of_system);
 
 }  // namespace
 }  // namespace raftperf::e2e

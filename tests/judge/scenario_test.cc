@@ -141,6 +141,9 @@ void tell_fact(const std::string& key, std::istream& line, Story& story) {
     evidence.restarts_end_at_port = true;
   } else if (key == "closed") {
     evidence.closed.insert(number_of(line));
+  } else if (key == "leaderless") {
+    const auto count = static_cast<std::uint64_t>(number_of(line));
+    evidence.leaderless = {.count = count, .of = 100, .first = 57, .waited_s = 15};
   } else if (key == "stuck") {
     const int node = number_of(line);
     evidence.stuck.push_back({node, rest_of(line)});

@@ -27,6 +27,7 @@ using Counts = std::pair<std::uint64_t, std::uint64_t>;  ///< All groups, and th
 using CurveKey = std::tuple<Conditions, std::optional<double>, std::optional<std::uint64_t>>;
 
 constexpr std::size_t kCountsForSlope = 3;
+constexpr double kBusyShareMax = 0.8;
 
 bool is_on_curve(const SweepRow& row) {
   return row.trial.empty() && row.fault.empty() && row.rates.empty() && row.baseline.empty();
@@ -106,8 +107,10 @@ std::optional<MeanInterval> slope_of(const std::map<Counts, Rows>& points, const
   std::set<std::uint64_t> counts;
   for (const auto& [count, rows] : points) {
     for (const SweepRow* row : rows) {
-      if (const auto& value = row->*cost.member;
-          value && is_usable(row) && row->load != LoadStatus::kOverloaded) {
+      const bool is_distorted =
+          row->load == LoadStatus::kOverloaded ||
+          (cost.needs_free_cores && row->node_machine_busy_share > kBusyShareMax);
+      if (const auto& value = row->*cost.member; value && is_usable(row) && !is_distorted) {
         samples.emplace_back(static_cast<double>(count.first), *value);
         counts.insert(count.first);
       }

@@ -243,8 +243,9 @@ Section groups_section(const GroupCurves& curves) {
   if (Table slopes = slope_table(curves); !slopes.rows.empty()) {
     section.add(std::move(slopes));
     notes.lines.emplace_back(
-        "The cost of an idle group is the slope over the counts; ± is its 95 % confidence "
-        "interval, shown for CPU time and wherever it exceeds 15 %.");
+        "An idle group: the slope over three counts or more; for CPU time and packets, only those "
+        "that left a fifth of the cores free. ±: its 95 % confidence interval, shown for CPU time "
+        "and above 15 %.");
   }
   section.blocks +=
       table_block(count_table(curves, false)) + table_block(count_table(curves, true));

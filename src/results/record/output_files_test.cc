@@ -12,6 +12,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/control_groups.h"
 #include "base/cpu_quota.h"
 #include "record/environment.h"
 #include "record/histogram_log.h"
@@ -301,6 +302,18 @@ class Quota : public Files {
     return quota ? fmt::format("{} {}", quota->cores, quota->throttled_periods) : "none";
   }
 };
+
+TEST_F(Quota, OfMemoryLeavesTheLimitLessWhatCannotBeDropped) {
+  write("proc/self/cgroup", "0::/a/b\n");
+  write("proc/self/mountinfo", "30 25 0:26 / /sys/fs/cgroup rw shared:4 - cgroup2 cgroup2 rw\n");
+  write("sys/fs/cgroup/a/b/memory.max", "max\n");
+  write("sys/fs/cgroup/a/b/memory.current", "100\n");
+  EXPECT_EQ(memory_below_limit(folder_), std::nullopt);
+  write("sys/fs/cgroup/a/memory.max", "1000\n");
+  write("sys/fs/cgroup/a/memory.current", "700\n");
+  write("sys/fs/cgroup/a/memory.stat", "shmem 300\ninactive_file 150\nactive_file 50\n");
+  EXPECT_EQ(memory_below_limit(folder_), 500U);
+}
 
 TEST_F(Quota, OfVersion2IsTheSmallestOnTheWayUp) {
   write("proc/self/cgroup", "0::/a/b\n");

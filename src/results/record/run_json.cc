@@ -532,6 +532,7 @@ void list(const Fields& fields, GroupsRecord& groups) {
   fields("descriptors", groups.descriptors);
   fields("packets_per_s", groups.packets_per_s);
   fields("entries_per_sync", groups.entries_per_sync);
+  fields("machine_busy_share", groups.machine_busy_share);
 }
 
 void list(const Fields& fields, RelayRecord& relay) {

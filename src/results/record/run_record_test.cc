@@ -143,7 +143,25 @@ void add_workload_and_faults(RunRecord& record) {
                   10,
                   MemberLatencyRecord{11, 12, 13, 14},
                   {{"sync", "the server does not count"}}}};
-  record.sync_time = {1000, 1062.5, 77, "waited", true};
+  record.sync_time = {1000, 1062.5, 77, "waited", true, 3};
+  record.groups = {100,
+                   4,
+                   100,
+                   75,
+                   2.5,
+                   9000,
+                   "memory",
+                   {36, 32, 32},
+                   36,
+                   1,
+                   {{"kill-leader@2s", 2, {0}, 36, 2, 1, 20, 1.5, 2.1, 2.2}},
+                   1e8,
+                   0.25,
+                   12,
+                   90,
+                   4000,
+                   3.5,
+                   0.5};
   record.network = {"relay", {{1, 2, 70.5, 71.5}}, RelayRecord{72.5, 0.5, 73, 74, 75.5, 76.5}};
 }
 
@@ -406,9 +424,9 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/target/given" || pointer.ends_with("_checksum") ||
          pointer == "/faults/0/before" || pointer == "/faults/0/during" ||
          pointer == "/faults/0/knows_elections" || pointer == "/sync_time/first_write" ||
-         pointer == "/sync_time/unseen_syncs" || pointer == "/faults/0/episode" ||
-         pointer == "/safety/checks" || pointer == "/safety/not_checked" ||
-         pointer.starts_with("/linearizability/stale_read");
+         pointer == "/sync_time/unseen_syncs" || pointer == "/sync_time/concurrency" ||
+         pointer == "/groups" || pointer == "/faults/0/episode" || pointer == "/safety/checks" ||
+         pointer == "/safety/not_checked" || pointer.starts_with("/linearizability/stale_read");
 }
 
 TEST(RunRecord, AMissingFieldIsNamed) {

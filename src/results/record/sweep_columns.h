@@ -232,6 +232,8 @@ inline constexpr std::array kColumns{
     Column{"node_descriptors", &SweepRow::node_descriptors, "/groups/descriptors"},
     Column{"node_packets_per_s", &SweepRow::node_packets_per_s, "/groups/packets_per_s"},
     Column{"node_entries_per_sync", &SweepRow::node_entries_per_sync, "/groups/entries_per_sync"},
+    Column{"node_machine_busy_share", &SweepRow::node_machine_busy_share,
+           "/groups/machine_busy_share"},
     Column{"failover_groups", &SweepRow::failover_groups},
     Column{"failover_kept_leader", &SweepRow::failover_kept_leader},
     Column{"failover_half_s", &SweepRow::failover_half_s},

@@ -6,6 +6,7 @@
 namespace raftperf::groups {
 namespace {
 
+constexpr std::uint32_t kFirstStepMax = 8;
 constexpr std::uint32_t kGrowth = 4;
 // Each new group has elections and heartbeats before it can become quiescent.
 constexpr std::uint32_t kStepMax = 1000;
@@ -60,7 +61,7 @@ std::uint32_t next_count(std::uint32_t running, std::uint32_t wanted,
                          const std::optional<Room>& room) {
   // Counted back from `wanted`, so that the last step is the largest.
   std::uint32_t next = wanted;
-  while (next > running * kGrowth || next > running + kStepMax) {
+  while (next > std::max(kFirstStepMax, running * kGrowth) || next > running + kStepMax) {
     next = std::max((next + kGrowth - 1) / kGrowth, next - std::min(next, kStepMax));
   }
   if (!room) {

@@ -167,7 +167,7 @@ void SessionHooks::after_load(const RunResult& result, load::Surroundings& surro
   finish_observers(result, surroundings);
   finish_faults(result, surroundings);
   if (groups_) {
-    groups_->after_load(record_.faults);
+    groups_->after_load(record_.faults, surroundings);
     failures_.note_leaderless(groups_->leaderless());
   }
   finish_object_hooks(result, surroundings);

@@ -106,6 +106,30 @@ TEST_F(Sweep, EndsACurveWhereTheClientCannotOfferItsRate) {
   EXPECT_EQ(conclusion_of(strict.statements).status, kInvalid);
 }
 
+TEST_F(Sweep, EndsACurveOverGroupsWithoutFailing) {
+  std::string text = read_file(describe("mine")).value();
+  text.erase(text.find("supported = false"));
+  write("description.toml", text);
+  measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
+    const bool is_refused = plan.groups.active == 2;
+    result.record.groups = {
+        .count = plan.groups.count, .active = plan.groups.active, .room = is_refused ? 1000 : 30};
+    if (is_refused && plan.groups.count > 10) {
+      result.error = {run::SessionFailure::kRefused, "20 groups do not fit"};
+    }
+  };
+  for (const char* active : {"1", "2"}) {
+    const std::size_t before = measurer_.plans.size();
+    const auto outcome = measure_plan(
+        fmt::format("systems = ['./description.toml']\norder = 'up'\nstop_at_group_limit = "
+                    "true\nactive_groups = [{}]\ngroups = [10, 20, 40, 80]",
+                    active));
+    EXPECT_EQ(conclusion_of(outcome.statements).status, kDone);
+    EXPECT_EQ(measurer_.plans.size() - before, 2U);
+    EXPECT_EQ(outcome.measured + outcome.beyond_end, 4U);
+  }
+}
+
 TEST_F(Sweep, DoesNotBlameTheSystemForAStartUnderOtherConditions) {
   measurer_.change = [](const run::Plan& plan, run::SessionResult& result) {
     if (plan.start.faults.sync_delay) {

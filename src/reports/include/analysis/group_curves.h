@@ -17,12 +17,13 @@ namespace raftperf::analysis {
 struct GroupCost {
   std::string_view name;  ///< Its key in JSON.
   std::optional<double> SweepRow::*member;
+  bool needs_free_cores = false;  ///< Without them, heartbeats come late and cost less.
 };
-inline constexpr std::array kGroupCosts{GroupCost{"memory_bytes", &SweepRow::node_memory_bytes},
-                                        GroupCost{"cores", &SweepRow::node_cores},
-                                        GroupCost{"threads", &SweepRow::node_threads},
-                                        GroupCost{"descriptors", &SweepRow::node_descriptors},
-                                        GroupCost{"packets_per_s", &SweepRow::node_packets_per_s}};
+inline constexpr std::array kGroupCosts{
+    GroupCost{"memory_bytes", &SweepRow::node_memory_bytes},
+    GroupCost{"cores", &SweepRow::node_cores, true}, GroupCost{"threads", &SweepRow::node_threads},
+    GroupCost{"descriptors", &SweepRow::node_descriptors},
+    GroupCost{"packets_per_s", &SweepRow::node_packets_per_s, true}};
 
 /// The runs with one number of groups and of active groups. Its numbers are their medians.
 struct GroupPoint {

@@ -44,8 +44,9 @@ struct GroupsRecord {
   std::optional<double> cores{};
   std::optional<double> threads{};
   std::optional<double> descriptors{};
-  std::optional<double> packets_per_s{};     ///< Sent and received.
-  std::optional<double> entries_per_sync{};  ///< Only with a sync time.
+  std::optional<double> packets_per_s{};       ///< Sent and received.
+  std::optional<double> entries_per_sync{};    ///< Only with a sync time.
+  std::optional<double> machine_busy_share{};  ///< Of the cores of the busiest node's machine.
 };
 
 }  // namespace raftperf::record

@@ -221,6 +221,7 @@ struct SweepRow : Conditions {
   std::optional<double> node_descriptors;
   std::optional<double> node_packets_per_s;
   std::optional<double> node_entries_per_sync;
+  std::optional<double> node_machine_busy_share;
   // As the `record::GroupFailoverRecord` that took longest.
   std::optional<std::uint64_t> failover_groups;
   std::optional<std::uint64_t> failover_kept_leader;

@@ -66,7 +66,15 @@ Result<void> GroupsHook::before_load() {
   return {};
 }
 
-void GroupsHook::after_load(const std::vector<record::FaultRecord>& faults) {
+void GroupsHook::after_load(const std::vector<record::FaultRecord>& faults,
+                            const load::Surroundings& surroundings) {
+  for (const auto& node : surroundings.nodes) {
+    record_.machine_busy_share =
+        std::max(record_.machine_busy_share, node ? node->machine_busy_share : std::nullopt);
+  }
+  record_.cores = mean_over(surroundings.nodes, [](const auto& node) {
+    return node ? std::optional(node->cpu_share) : std::nullopt;
+  });
   const auto seconds_of = [this](load::TimePoint time) {
     return context_.window_time(context_.clock.at(time));
   };
@@ -108,13 +116,10 @@ void GroupsHook::after_load(const std::vector<record::FaultRecord>& faults) {
 
 void GroupsHook::take_costs(const record::RunRecord& run) {
   using Cost = record::NodeCostRecord;
-  const auto per_second = [&run](std::optional<double> Cost::*each, double unit) {
-    const auto mean = mean_over(run.cost, each);
-    return mean ? std::optional(*mean * run.window.achieved_per_s * unit) : std::nullopt;
-  };
   record_.memory_bytes = mean_over(run.cost, &Cost::resident_end_bytes);
-  record_.cores = per_second(&Cost::cpu_us_per_operation, 1e-6);
-  record_.packets_per_s = per_second(&Cost::packets_per_operation, 1);
+  if (const auto packets = mean_over(run.cost, &Cost::packets_per_operation)) {
+    record_.packets_per_s = *packets * run.window.achieved_per_s;
+  }
   record_.entries_per_sync = entries_per_sync(run);
 }
 

@@ -21,7 +21,8 @@ class GroupsHook {
   /// Notes the leaders. With faults, it watches them from now on.
   Result<void> before_load();
   /// Waits for groups without a leader. REQUIRES: the faults are over.
-  void after_load(const std::vector<record::FaultRecord>& faults);
+  void after_load(const std::vector<record::FaultRecord>& faults,
+                  const load::Surroundings& surroundings);
   /// Adds what the nodes used. REQUIRES: `run` has its costs and counts.
   void take_costs(const record::RunRecord& run);
 
