@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/check.h"
+#include "base/collections.h"
 #include "base/json_text.h"
 #include "base/units.h"
 #include "cli/run_command.h"
@@ -35,9 +36,12 @@ class ClusterCommand final : public Command {
     const Arguments start =
         add("start", "start a cluster that runs until `stop`", &ClusterCommand::start,
             [](const OptionSpec& spec) {
-              return (spec.scope == Scope::kServers && spec.name != "sync-time") ||
-                     (spec.scope == Scope::kLocalCluster && spec.name != "rtt" &&
-                      spec.name != "deployment" && spec.name != "flamegraph") ||
+              // A run applies these itself, and only to nodes of its own.
+              constexpr std::array<std::string_view, 7> kOfRun{
+                  "sync-time", "sync-concurrency", "groups",    "active-groups",
+                  "rtt",       "deployment",       "flamegraph"};
+              return ((spec.scope == Scope::kServers || spec.scope == Scope::kLocalCluster) &&
+                      !contains(kOfRun, spec.name)) ||
                      is_on(spec);
             });
     start.add_option("--node", node_, "restart only this stopped node, with its data")

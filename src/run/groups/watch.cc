@@ -21,6 +21,7 @@ Census take_census(const cluster::Probes& probes, std::size_t count) {
     census.awaits_quiescence = census.awaits_quiescence || (answer && answer->awaits_quiescence);
     by_node.push_back(answer ? std::move(answer->leaders) : Leaders());
     census.started = std::min(census.started, by_node.back().size());
+    census.started_anywhere = std::max(census.started_anywhere, by_node.back().size());
   }
   census.leaders = agreed_leaders(by_node, count);
   return census;

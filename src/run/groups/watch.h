@@ -15,6 +15,7 @@ namespace raftperf::groups {
 struct Census {
   Leaders leaders{};        ///< The agreed ones.
   std::size_t started = 0;  ///< The fewest groups that a node runs; 0 if one did not answer.
+  std::size_t started_anywhere = 0;  ///< The most that a node runs.
   bool awaits_quiescence = false;
 };
 

@@ -12,6 +12,7 @@
 #include <set>
 #include <utility>
 
+#include "base/collections.h"
 #include "base/nearest.h"
 #include "base/number_lists.h"
 #include "base/say.h"
@@ -56,6 +57,13 @@ class PlanReader {
     }
     if (!systems_) {
       return Error::invalid("{}: systems: is missing", file_).advise(kSystemsExample);
+    }
+    const auto lacks_groups = [this](const std::string& system) {
+      return !contains(vocabulary_.with_groups, system);
+    };
+    if (table["systems"].value_exact<std::string>() == "built" && table.contains("groups") &&
+        !std::ranges::all_of(*systems_, lacks_groups)) {
+      std::erase_if(*systems_, lacks_groups);
     }
     for (const std::string& system : *systems_) {
       plan.systems.push_back({.system = system,

@@ -59,6 +59,8 @@ struct PlanText {
 struct Vocabulary {
   std::vector<std::string> systems;
   std::vector<std::string> built;  ///< What "built" means: what can be started here, no floor.
+  /// In a plan with groups, "built" means only those of them that are also here, if there are any.
+  std::vector<std::string> with_groups{};
   /// Resolves an entry of `systems` that is a path. None: paths are not allowed.
   std::function<Result<Described>(const std::string&)> describe{};
   /// Finds the plan that `extends` names, which is given "" if there is no such key. An empty file

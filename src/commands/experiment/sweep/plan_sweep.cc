@@ -75,6 +75,9 @@ Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::st
     if (!system.is_floor && (is_for_fleet || cluster::find_executable(system, place.build).built)) {
       vocabulary.built.push_back(system.name);
     }
+    if (system.groups.is_supported) {
+      vocabulary.with_groups.push_back(system.name);
+    }
   }
   vocabulary.systems.emplace_back(kSim);
   const auto describe = [&](const std::filesystem::path& path) -> Result<sweep::Described> {
@@ -90,6 +93,8 @@ Result<sweep::Plan> read_plan(const std::string& file, const std::vector<std::st
     if (sweep::is_path(path)) {
       TRY_ASSIGN(const auto described, describe(path));
       descriptions[described.system] = path;
+      vocabulary.with_groups.push_back(
+          described.system);  // Or its runs are refused with the reason.
       for (auto* names : {&vocabulary.systems, &vocabulary.built}) {
         std::erase(*names, described.system);
         names->push_back(described.system);

@@ -39,6 +39,16 @@ max_inflight = 400
   EXPECT_FALSE(settings[1].varies);
 }
 
+TEST(Plan, WithGroupsTheBuiltSystemsAreThoseThatHaveThem) {
+  const Vocabulary vocabulary{
+      .systems = {"a", "b", "c"}, .built = {"a", "b"}, .with_groups = {"b", "c"}};
+  const Plan plan =
+      parse_plan("systems = 'built'\ngroups = [2, 4]", "plan.toml", vocabulary).value();
+  ASSERT_EQ(plan.systems.size(), 1U);
+  EXPECT_EQ(plan.systems[0].system, "b");
+  EXPECT_EQ(parse_plan("systems = 'built'", "plan.toml", vocabulary)->systems.size(), 2U);
+}
+
 TEST(Plan, ASystemsOwnTableWinsForIt) {
   const Plan plan = parse(R"(
 systems = ["libraft", "aeron"]

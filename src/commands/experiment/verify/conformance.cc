@@ -170,8 +170,9 @@ class Examination {
 
   [[nodiscard]] Result<run::Plan> plan(Attempt attempt) const {
     run::Options options = conformance_.options;
-    for (const char* name : {"workload", "keys", "key-distribution", "key-size", "check", "rtt",
-                             "deployment", "sync-time", "flamegraph"}) {
+    for (const char* name :
+         {"workload", "keys", "key-distribution", "key-size", "check", "rtt", "deployment",
+          "sync-time", "sync-concurrency", "groups", "active-groups", "flamegraph"}) {
       options.reset(name);
     }
     // Operations wait for an election or a restart, however long the machine needs for it.

@@ -41,7 +41,7 @@ Result<void> GroupStart::run() {
   const std::uint32_t wanted = context_.plan.groups.count;
   TRY_ASSIGN(at_first_, read_free());
   auto running = static_cast<std::uint32_t>(
-      std::max<std::size_t>(1, groups::take_census(probes_, wanted).started));
+      std::max<std::size_t>(1, groups::take_census(probes_, wanted).started_anywhere));
   record_.started = running;
   if (running == wanted) {
     TRY(await_leaders(wanted));
@@ -80,15 +80,15 @@ Result<void> GroupStart::take_step(std::uint32_t count) {
   return await_quiescence(count);
 }
 
-Result<groups::Census> GroupStart::await_leaders(std::uint32_t count) {
+Result<void> GroupStart::await_leaders(std::uint32_t count) {
   const auto start = Clock::now();
   const std::chrono::duration<double> standstill(limits_of(context_.plan).standstill_s);
   std::size_t best = 0;
   for (auto advanced = start;;) {
-    groups::Census census = groups::take_census(probes_, count);
+    const groups::Census census = groups::take_census(probes_, count);
     const std::size_t led = count - groups::count_leaderless(census.leaders);
     if (led == count && census.started == count) {
-      return census;
+      return {};
     }
     if (led + census.started > best) {
       best = led + census.started;
@@ -126,8 +126,7 @@ Result<void> GroupStart::spread_leaders(std::uint32_t count) {
     fruitless += left < misplaced ? 0 : 1;
     misplaced = std::min(left, misplaced);
   }
-  TRY(await_leaders(count));
-  return {};
+  return await_leaders(count);
 }
 
 /// Elections keep groups awake, so only a cluster that has none for a while can become quiescent.

@@ -33,7 +33,7 @@ class GroupStart {
   using Clock = std::chrono::steady_clock;
 
   Result<void> take_step(std::uint32_t count);
-  Result<groups::Census> await_leaders(std::uint32_t count);
+  Result<void> await_leaders(std::uint32_t count);
   Result<void> spread_leaders(std::uint32_t count);
   Result<void> await_quiescence(std::uint32_t count);
   /// Pauses between two looks. An Error ends the start at once.
