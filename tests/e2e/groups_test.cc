@@ -24,6 +24,7 @@ start.command = ["{{executable}}", "-c", 'ulimit -n 300; exec "$@"', "sh", '{}',
 durability.default = "memory"
 durability.memory.data_dir = "tmpfs"
 profiles.uniform.operation = "append"
+knobs.election_timeout = {{ flag = "--ignored", default = "200ms", unit = "duration" }}
 [groups]
 )",
         cluster::find_program("node").value(),

@@ -19,7 +19,7 @@ inline constexpr std::uint8_t kNoLeader = 255;
 struct GroupLeaders {
   std::uint32_t active = 1;
   bool awaits_quiescence = false;
-  std::vector<std::uint8_t> leaders{};  ///< Of each group that has started, as the node believes.
+  std::vector<std::uint8_t> leaders{};  ///< The believed leader of each group that has started.
 
   [[nodiscard]] std::vector<std::byte> body() const;
   /// REQUIRES: `parse_frame` has accepted the body.

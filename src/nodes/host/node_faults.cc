@@ -105,6 +105,41 @@ Result<NodeFaults::Undo> NodeFaults::fill_disk() {
   });
 }
 
+std::optional<Result<NodeFaults::Undo>> NodeFaults::apply_to_syncs(const std::string& verb,
+                                                                   std::int64_t amount) {
+  if (verb == "delay-syncs" && amount > 0) {
+    const std::uint64_t before = syncs_->delayed_calls();
+    syncs_->add(std::chrono::nanoseconds(amount));
+    return Undo([this, amount, before] {
+      syncs_->add(std::chrono::nanoseconds(-amount));
+      return syncs_->delayed_calls() - before;
+    });
+  }
+  if (verb == "limit-syncs" && amount > 0) {
+    syncs_->set_concurrency(static_cast<std::uint64_t>(amount));
+    return Undo([this] {
+      syncs_->set_concurrency(0);
+      return std::uint64_t{0};
+    });
+  }
+  if (verb == "count-syncs" || verb == "time-syncs" || verb == "count-retries") {
+    const auto total = verb == "count-syncs"  ? &SyncDelay::delayed_calls
+                       : verb == "time-syncs" ? &SyncDelay::held_ns
+                                              : &SyncDelay::retries;
+    return Undo([this, total, before = (*syncs_.*total)()] { return (*syncs_.*total)() - before; });
+  }
+  if ((verb == "fail-syncs" || verb == "hold-syncs") && amount >= 0) {
+    return trap_syncs(verb == "fail-syncs" ? SyncTrap::Fate::kFail : SyncTrap::Fate::kHold, amount);
+  }
+  if (verb == "unseen-syncs") {
+    return Undo([this] { return std::uint64_t{syncs_->has_unseen_syncs() ? 1U : 0U}; });
+  }
+  if (verb == "fail-one-sync") {
+    return trap_syncs(SyncTrap::Fate::kFailOnce, 0);
+  }
+  return std::nullopt;
+}
+
 Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
   std::istringstream words(command);
   std::string verb;
@@ -117,35 +152,8 @@ Result<NodeFaults::Undo> NodeFaults::apply(const std::string& command) {
                PacketFilter::install(nft_, sources, static_cast<int>(amount)));
     return Undo([filter] { return filter->remove(); });
   }
-  if (verb == "delay-syncs" && amount > 0 && syncs_) {
-    const std::uint64_t before = syncs_->delayed_calls();
-    syncs_->add(std::chrono::nanoseconds(amount));
-    return Undo([this, amount, before] {
-      syncs_->add(std::chrono::nanoseconds(-amount));
-      return syncs_->delayed_calls() - before;
-    });
-  }
-  if (verb == "limit-syncs" && amount > 0 && syncs_) {
-    syncs_->set_concurrency(static_cast<std::uint64_t>(amount));
-    return Undo([this] {
-      syncs_->set_concurrency(0);
-      return std::uint64_t{0};
-    });
-  }
-  if ((verb == "count-syncs" || verb == "time-syncs" || verb == "count-retries") && syncs_) {
-    const auto total = verb == "count-syncs"  ? &SyncDelay::delayed_calls
-                       : verb == "time-syncs" ? &SyncDelay::held_ns
-                                              : &SyncDelay::retries;
-    return Undo([this, total, before = (*syncs_.*total)()] { return (*syncs_.*total)() - before; });
-  }
-  if ((verb == "fail-syncs" || verb == "hold-syncs") && amount >= 0 && syncs_) {
-    return trap_syncs(verb == "fail-syncs" ? SyncTrap::Fate::kFail : SyncTrap::Fate::kHold, amount);
-  }
-  if (verb == "unseen-syncs" && syncs_) {
-    return Undo([this] { return std::uint64_t{syncs_->has_unseen_syncs() ? 1U : 0U}; });
-  }
-  if (verb == "fail-one-sync" && syncs_) {
-    return trap_syncs(SyncTrap::Fate::kFailOnce, 0);
+  if (auto undo = syncs_ ? apply_to_syncs(verb, amount) : std::nullopt) {
+    return *std::move(undo);
   }
   if (verb == "tear" && disk_) {
     TRY_ASSIGN(const std::uint64_t kept, disk_->tear_unsynced(static_cast<std::uint64_t>(amount)));

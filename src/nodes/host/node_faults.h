@@ -72,6 +72,8 @@ class NodeFaults {
 
   /// An empty Undo if the command leaves nothing to undo.
   Result<Undo> apply(const std::string& command);
+  /// None if it is no command about syncs. REQUIRES: `syncs_`.
+  std::optional<Result<Undo>> apply_to_syncs(const std::string& verb, std::int64_t amount);
   Result<Undo> trap_syncs(SyncTrap::Fate fate, std::int64_t spared);
   Result<Undo> fill_disk();
   Result<void> find_nft();

@@ -67,16 +67,16 @@ Blocks group_lines(const record::RunRecord& record) {
     lines += field("each node", std::move(costs));
   }
   return lines +
-         fields(
-             "failover",
-             to_vector<std::string>(
-                 record.groups->failovers, [](const record::GroupFailoverRecord& each) {
-                   return fmt::format(
-                       "{}: of the {} groups of node{}, {}{}", printable_text(each.fault),
-                       count_text(each.groups), fmt::join(each.nodes, " and node"),
-                       conclude::failover_words(each),
-                       each.without_leader > 0 ? fmt::format(" for {:.0f} s", each.watched_s) : "");
-                 }));
+         fields("failover",
+                to_vector<std::string>(
+                    record.groups->failovers, [](const record::GroupFailoverRecord& each) {
+                      return fmt::format("{}: of the {} groups of node{}, {}{}",
+                                         printable_text(each.fault), count_text(each.groups),
+                                         fmt::join(each.nodes, ","), conclude::failover_words(each),
+                                         each.without_leader > 0
+                                             ? fmt::format(" for {:.0f} s", each.watched_s)
+                                             : "");
+                    }));
 }
 
 }  // namespace raftperf::report

@@ -63,7 +63,7 @@ constexpr Definition kDefinitions[] = {
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},
     {"groups_leaderless", kSystem, kFailure, kReplacesCluster, "some Raft groups had no leader",
-     {{{kAlways, "read the nodes' logs under logs/; a quiescent group elects no leader until a request wakes it"}}}},
+     {{{kAlways, "a quiescent group elects no leader until a request wakes it; otherwise read the nodes' logs"}}}},
     {"replica_stuck", kSystem, kFailure, kReplacesCluster, "a replica stopped catching up",
      {{{kExternal, "read the servers' own logs around that time"},
        {kAlways, "read the nodes' logs, which are in the run's directory under logs/"}}}},

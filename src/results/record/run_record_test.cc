@@ -144,28 +144,17 @@ void add_workload_and_faults(RunRecord& record) {
                   MemberLatencyRecord{11, 12, 13, 14},
                   {{"sync", "the server does not count"}}}};
   record.sync_time = {1000, 1062.5, 77, "waited", true, 3};
-  record.groups = {100,
-                   4,
-                   100,
-                   75,
-                   2.5,
-                   9000,
-                   "memory",
-                   {36, 32, 32},
-                   36,
-                   1,
-                   {{"kill-leader@2s", 2, {0}, 36, 2, 1, 20, 1.5, 2.1, 2.2}},
-                   1e8,
-                   0.25,
-                   12,
-                   90,
-                   4000,
-                   3.5,
-                   0.5};
   record.network = {"relay", {{1, 2, 70.5, 71.5}}, RelayRecord{72.5, 0.5, 73, 74, 75.5, 76.5}};
 }
 
+GroupsRecord full_groups() {
+  const GroupFailoverRecord failover{"kill-leader@2s", 2, {1}, 36, 2, 1, 20, 1.5, 2.1, 2.2};
+  return {100, 4,          99,  75,   2.5, 9000, "shm", {36}, 35,
+          1,   {failover}, 1e8, 0.25, 12,  90,   4000,  3.5,  0.5};
+}
+
 void add_details(RunRecord& record) {
+  record.groups = full_groups();
   record.window.busiest_per_s = 647;
   record.window.turns = 27;
   record.target = {1001, 2002, 3003, 2.5, {4000}, 0b1010};

@@ -45,7 +45,8 @@ std::chrono::seconds limit_of(const Plan& plan) {
       plan.faults.schedule.empty() ? 0s : 3 * run.schedule.measure + kAroundTheRun;
   const load::Duration patience =
       4 * std::max<load::Duration>(0s, plan.faults.patience - fault::FaultPlan().patience);
-  const load::Duration group_start = groups::steps_max(plan.groups.count) * plan.faults.patience;
+  const load::Duration group_start = groups::steps_max(plan.groups.count) *
+                                     (plan.faults.patience + plan.groups.quiescence_limit());
   return std::chrono::ceil<std::chrono::seconds>(run.schedule.warmup + run.schedule.measure +
                                                  run.drain + run.timeout + catch_up + patience +
                                                  group_start) +

@@ -27,7 +27,7 @@ RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assum
 RAFTPERF_FIELDS(raftperf::record::OptionRecord, name, value, source)
 RAFTPERF_FIELDS(raftperf::run::ClientHosts, machines, count, program)
 RAFTPERF_FIELDS(raftperf::run::DecidingSetting, effect, adds_at_most)
-RAFTPERF_FIELDS(raftperf::run::GroupsPlan, count, active)
+RAFTPERF_FIELDS(raftperf::run::GroupsPlan, count, active, election_timeout)
 RAFTPERF_FIELDS(raftperf::run::NodeBytes, state, log)
 RAFTPERF_FIELDS(raftperf::run::ObjectsPlan, watchers, watch_from, compact_every, first_compaction,
                 history, model)

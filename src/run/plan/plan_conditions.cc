@@ -10,9 +10,7 @@
 #include "record/deployments.h"
 
 namespace raftperf::run {
-namespace {
 
-/// None if the system has no such knob.
 std::optional<std::chrono::nanoseconds> election_timeout_of(const Plan& plan) {
   const auto knobs =
       plan.servers ? cluster::resolve_knobs(*plan.servers, plan.start.knobs) : Error{};
@@ -21,8 +19,6 @@ std::optional<std::chrono::nanoseconds> election_timeout_of(const Plan& plan) {
                            : Error{};
   return timeout ? std::optional(*timeout) : std::nullopt;
 }
-
-}  // namespace
 
 void plan_deployment(Options& options) {
   if (const record::Deployment deployment = record::deployment_named(options.text("deployment"));

@@ -8,6 +8,9 @@
 
 namespace raftperf::run {
 
+/// None if the system has no such knob.
+std::optional<std::chrono::nanoseconds> election_timeout_of(const Plan& plan);
+
 /// Gives `--rtt` and `--sync-time` the defaults of the deployment, if there is one.
 void plan_deployment(Options& options);
 

@@ -5,6 +5,7 @@
 
 #include "base/prefixed.h"
 #include "drivers/protocol.h"
+#include "plan/plan_conditions.h"
 
 namespace raftperf::run {
 namespace {
@@ -45,6 +46,7 @@ Result<void> plan_groups(Options& options, Plan& plan) {
     return Error::invalid("--active-groups {}: is more than the {} of --groups", plan.groups.active,
                           plan.groups.count);
   }
+  plan.groups.election_timeout = election_timeout_of(plan).value_or(plan.groups.election_timeout);
   plan.status_protocol.active_groups = plan.groups.active;
   return prefixed(option, check_support(plan));
 }

@@ -35,6 +35,7 @@ struct RunRequest {
   bool may_freeze = false;  ///< The cluster may be frozen while others are measured.
   /// Replaces `plan` if the runner has to start that cluster again, as to restore a full warm-up.
   std::function<run::Plan()> on_new_cluster{};
+  bool may_not_fit = false;   ///< A refusal is a result, after which the system is not given up.
   std::string repeat_file{};  ///< Stored as repeat.toml beside a failure.
 
   // Columns of its row.

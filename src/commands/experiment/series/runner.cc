@@ -178,6 +178,9 @@ void Runner::note_miss(const RunRequest& request, const run::SessionError& error
     series_.problem_ = kept.error();
   }
   const bool is_lasting = error.kind == SessionFailure::kRefused;
+  if (is_lasting && request.may_not_fit) {
+    return;
+  }
   if (request.need == Need::kBesideOthers && !is_lasting && are_others_up(request.cluster)) {
     set_failed_start_aside(request, error);
   } else if (request.need != Need::kOptional || is_lasting ||

@@ -20,10 +20,14 @@ namespace {
 
 /// What has been measured of the run's curve over groups; none unless its plan stops at the end.
 std::optional<analysis::GroupCurve> curve_of(const SweepRun& run,
-                                             const std::vector<analysis::SweepRow>& rows) {
+                                             const std::vector<analysis::SweepRow>& all) {
   if (!run.planned.point.stops_at_group_limit) {
     return std::nullopt;
   }
+  std::vector<analysis::SweepRow> rows;
+  std::ranges::copy_if(all, std::back_inserter(rows), [&run](const analysis::SweepRow& row) {
+    return row.active_groups.value_or(1) == run.session.groups.active;
+  });
   const analysis::Conditions own = analysis::apart_from_groups(run.planned.conditions);
   for (analysis::GroupCurve& curve : analysis::group_curves(rows, run.session.target)) {
     if (curve.conditions.variant == own.variant && differences(curve.conditions, own).empty() &&
@@ -40,7 +44,7 @@ Strategy SweepStrategy::measure(std::vector<std::size_t> to_do, Need need) {
   for (std::size_t position = 0; position < to_do.size() && can_go_on(); ++position) {
     const SweepRun& run = schedule_.runs[to_do[position]];
     const sweep::Point& point = run.planned.point;
-    if (series_.ending_of(run.session.system) != nullptr && !out_of_room_.contains(point.system)) {
+    if (series_.ending_of(run.session.system) != nullptr) {
       ++outcome_.failed;
     } else if (is_beyond_end(run)) {
       ++outcome_.beyond_end;
@@ -67,8 +71,9 @@ bool SweepStrategy::is_beyond_end(const SweepRun& run) const {
     return true;
   }
   const auto curve = curve_of(run, series_.rows());
-  return out_of_room_.contains(point.system) ||
-         (curve && curve->ends_before(run.session.groups.count));
+  const std::uint32_t count = run.session.groups.count;
+  return curve && (curve->ends_before(count) ||
+                   (unfit_.contains(point.system) && count >= unfit_.at(point.system)));
 }
 
 bool SweepStrategy::can_go_on() const {
@@ -84,6 +89,7 @@ void SweepStrategy::announce(std::span<const std::size_t> to_do, std::size_t pos
 
 RunRequest SweepStrategy::request_of(const SweepRun& run, std::size_t runs) const {
   RunRequest request = run.request();
+  request.may_not_fit = curve_of(run, series_.rows()).has_value();
   request.plan.idle_p50 = idle_p50(run.planned.point.system);
   if (schedule_.pairs) {
     schedule_.pairs->lengthen(request.plan, runs);
@@ -120,7 +126,7 @@ void SweepStrategy::take(const SweepRun& run, const RunReport& report) {
              report.result.error->kind == run::SessionFailure::kRefused &&
              curve_of(run, series_.rows())) {
     ++outcome_.beyond_end;
-    out_of_room_.insert(point.system);
+    unfit_[point.system] = run.session.groups.count;
     series_.listener().notice(fmt::format("{}: {}", point.name(), report.result.error->message));
   } else if (report.outcome == run::RunOutcome::kEnvironmentFailed) {
     ++outcome_.failed;

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <map>
-#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -61,7 +60,7 @@ class SweepStrategy {
   sweep::Timetable timetable_;
   SweepOutcome outcome_;
   std::vector<sweep::PlannedPoint> invalid_;
-  std::set<std::string> out_of_room_;  ///< Systems for which a number of groups did not fit.
+  std::map<std::string, std::uint32_t> unfit_;  ///< The number of groups that did not fit a system.
   bool keeps_failing_ = false;
 };
 

@@ -29,7 +29,7 @@ struct GroupsRecord {
   std::uint64_t active = 0;
   /// The largest count at which all groups had a leader; below `count` if the start failed.
   std::uint64_t started = 0;
-  // Of the start; none if an earlier run of the cluster made it.
+  // These describe the start, and are none if an earlier run of the cluster made it.
   std::optional<std::uint64_t> last_step{};  ///< The groups that were started last, all at once.
   std::optional<double> election_s{};        ///< From their start until all had a leader.
   std::optional<std::uint64_t> room{};       ///< The estimate of the most groups that fit.
@@ -46,7 +46,7 @@ struct GroupsRecord {
   std::optional<double> descriptors{};
   std::optional<double> packets_per_s{};       ///< Sent and received.
   std::optional<double> entries_per_sync{};    ///< Only with a sync time.
-  std::optional<double> machine_busy_share{};  ///< Of the cores of the busiest node's machine.
+  std::optional<double> machine_busy_share{};  ///< The used share of the busiest machine's cores.
 };
 
 }  // namespace raftperf::record

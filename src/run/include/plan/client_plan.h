@@ -41,6 +41,11 @@ struct NodeBytes {
 struct GroupsPlan {
   std::uint32_t count = 1;
   std::uint32_t active = 1;
+  load::Duration election_timeout = std::chrono::seconds{1};
+
+  /// The least wait for a leader. The slowest of many groups needs several elections.
+  [[nodiscard]] load::Duration election_limit() const { return 10 * election_timeout; }
+  [[nodiscard]] load::Duration quiescence_limit() const { return 60 * election_timeout; }
 };
 
 /// Everything that the client of a measurement needs, with every option resolved. A fleet's client

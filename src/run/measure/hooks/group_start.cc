@@ -77,12 +77,16 @@ Result<void> GroupStart::take_step(std::uint32_t count) {
   TRY(await_leaders(count));
   record_.election_s = load::seconds(Clock::now() - start);
   TRY(spread_leaders(count));
-  return await_quiescence(count);
+  // A few groups that are still awake do not burden the next step.
+  constexpr std::uint32_t kAwakeMax = 250;
+  return count == context_.plan.groups.count || count > kAwakeMax ? await_quiescence(count)
+                                                                  : Result<void>();
 }
 
 Result<void> GroupStart::await_leaders(std::uint32_t count) {
   const auto start = Clock::now();
-  const std::chrono::duration<double> standstill(limits_of(context_.plan).standstill_s);
+  const std::chrono::duration<double> standstill(std::max(
+      limits_of(context_.plan).standstill_s, load::seconds(context_.plan.groups.election_limit())));
   std::size_t best = 0;
   for (auto advanced = start;;) {
     const groups::Census census = groups::take_census(probes_, count);
@@ -131,7 +135,8 @@ Result<void> GroupStart::spread_leaders(std::uint32_t count) {
 
 /// Elections keep groups awake, so only a cluster that has none for a while can become quiescent.
 Result<void> GroupStart::await_quiescence(std::uint32_t count) {
-  const auto deadline = Clock::now() + context_.plan.faults.patience;
+  const auto deadline = Clock::now() + std::max(context_.plan.faults.patience,
+                                                context_.plan.groups.quiescence_limit());
   for (bool is_announced = false; groups::take_census(probes_, count).awaits_quiescence;) {
     if (!std::exchange(is_announced, true)) {
       context_.callbacks.step("waiting for the idle groups to become quiescent");

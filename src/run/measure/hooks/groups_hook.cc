@@ -80,8 +80,10 @@ void GroupsHook::after_load(const std::vector<record::FaultRecord>& faults,
   };
   const auto start = std::chrono::steady_clock::now();
   const auto waited_s = [start] { return load::seconds(std::chrono::steady_clock::now() - start); };
-  const double limit_s =
-      account_of(context_).is_meant_to_serve() ? limits_of(context_.plan).after_load_s : 0;
+  const double limit_s = account_of(context_).is_meant_to_serve()
+                             ? std::max(limits_of(context_.plan).after_load_s,
+                                        load::seconds(context_.plan.groups.election_limit()))
+                             : 0;
   groups::Leaders after = groups::take_census(probes_, record_.count).leaders;
   for (bool is_announced = false; groups::count_leaderless(after) > 0 && waited_s() < limit_s &&
                                   !context_.signals.stopping();) {
