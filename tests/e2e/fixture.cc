@@ -67,6 +67,15 @@ Words ToolTest::run_against(const std::string& nodes, const Words& more) const {
          more;
 }
 
+std::string ToolTest::remedy_for(const std::string& system) {
+  for (const auto& each : nlohmann::json::parse(run({"systems", "--json"}).out)) {
+    if (each.at("name") == system && each.at("built") == false) {
+      return each.at("remedy");
+    }
+  }
+  return "";
+}
+
 record::RunRecord ToolTest::read_record() const {
   auto record = record::read_record(out() / "run.json");
   EXPECT_TRUE(record.ok()) << record.error();

@@ -70,6 +70,9 @@ class ToolTest : public ::testing::Test {
   [[nodiscard]] const PortBlock& ports() const { return ports_; }
   [[nodiscard]] std::string port() const { return std::to_string(ports_.base()); }
 
+  /// How to build this shipped system; empty if it is built.
+  std::string remedy_for(const std::string& system);
+
   /// The record in `out()`; fails the test if it is not there or not whole.
   [[nodiscard]] record::RunRecord read_record() const;
 

@@ -133,7 +133,10 @@ TEST_F(HowTo, SizesEtcdForKubernetes) {
 }
 
 TEST_F(HowTo, PrintsTheFindingsOnANoisyMachine) {
-  open("MEASUREMENT", "Measure on a noisy machine", {{"--warmup auto --json", "--json"}});
+  // A shorter check of a quiet machine has no answer.
+  open("MEASUREMENT", "Measure on a noisy machine",
+       {{"--warmup auto --json", "--json"},
+        {"raftperf machine\n", "raftperf machine --measure 3s\n"}});
   ASSERT_EQ(blocks_.size(), 2U);
   EXPECT_TRUE(json::parse(follow(0)).at("reasons").is_array());
   expect_in(follow(1), {"\ncores  ", " adds p99 ", "\nCPU load  "});

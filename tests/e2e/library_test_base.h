@@ -2,7 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <string>
 
 #include "tests/e2e/fixture.h"
@@ -13,10 +12,8 @@ namespace raftperf::e2e {
 class LibraryTest : public ToolTest, public ::testing::WithParamInterface<std::string> {
  protected:
   void SetUp() override {
-    for (const auto& system : nlohmann::json::parse(run({"systems", "--json"}).out)) {
-      if (system.at("name") == GetParam() && system.at("built") == false) {
-        GTEST_SKIP() << system.at("remedy").get<std::string>();
-      }
+    if (const std::string remedy = remedy_for(GetParam()); !remedy.empty()) {
+      GTEST_SKIP() << remedy;
     }
   }
 };

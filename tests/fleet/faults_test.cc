@@ -100,6 +100,39 @@ TEST_F(FleetFaults, ALibrarysLeaderIsReplacedThereWithItsState) {
   EXPECT_EQ(record.safety.status, SafetyStatus::kOk) << ended.out;
 }
 
+TEST_F(FleetFaults, ManyGroupsOfDragonboatFailOverThere) {
+  if (const std::string remedy = remedy_for("dragonboat"); !remedy.empty()) {
+    GTEST_SKIP() << remedy;
+  }
+  up();
+  const Ended ended = start_tool({"run",
+                                  "dragonboat",
+                                  "--on",
+                                  "fleet",
+                                  "--groups",
+                                  "30",
+                                  "--active-groups",
+                                  "3",
+                                  "--sync-time",
+                                  "1ms",
+                                  "--rate",
+                                  "100",
+                                  "--warmup",
+                                  "0",
+                                  "--measure",
+                                  "8s",
+                                  "--out",
+                                  out(),
+                                  "--fault",
+                                  "kill-leader@1s"})
+                          .wait(2 * kLong);
+  SCOPED_TRACE(ended.out + ended.err);
+  const auto record = read_record();
+  EXPECT_EQ(record.safety.status, SafetyStatus::kOk);
+  EXPECT_EQ(record.sync_time.value().concurrency, 3U);
+  EXPECT_TRUE(record.groups.value().failovers.at(0).all_s);
+}
+
 TEST_F(FleetFaults, AMissingNftIsReportedBeforeNodesStart) {
   const auto nft = cluster::find_program("nft");
   up(nft ? Words{"--hide", *nft} : Words{});

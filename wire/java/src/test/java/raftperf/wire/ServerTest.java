@@ -237,7 +237,7 @@ class ServerTest implements Raft {
   @Test
   void closesOnlyAConnectionThatBreaksTheProtocol() throws Exception {
     Socket first = client;
-    try (Socket future = greet(5)) {
+    try (Socket future = greet(6)) {
       client = future;
       expect(0, Outcome.ERROR);
       expectEnd();
