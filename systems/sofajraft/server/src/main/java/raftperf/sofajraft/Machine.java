@@ -5,15 +5,16 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import raftperf.wire.Durable;
@@ -81,14 +82,6 @@ final class Machine extends StateMachineAdapter {
     }
   }
 
-  /** An idle group applies nothing but the configuration that each new leader commits. */
-  @Override
-  public void onConfigurationCommitted(Configuration members) {
-    if (!isFirst) {
-      settings.allowPause(options);
-    }
-  }
-
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     Snapshot state = server.view();
@@ -118,6 +111,9 @@ final class Machine extends StateMachineAdapter {
   public void onLeaderStart(long newTerm) {
     term = newTerm;
     isLeading = true;
+    if (!isFirst && settings.hasPause() && node != null) { // An idle group would never get to allowPause.
+      node.apply(new Task(ByteBuffer.allocate(0), null));
+    }
   }
 
   @Override

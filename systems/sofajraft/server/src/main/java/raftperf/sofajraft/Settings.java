@@ -72,6 +72,10 @@ record Settings(NodeOptions node, int snapshotThreshold, Optional<Integer> write
     group.setElectionTimeoutMs(pausedTimeoutMs);
   }
 
+  boolean hasPause() {
+    return pausedTimeoutMs > node.getElectionTimeoutMs();
+  }
+
   /** Sets the options of the library's log. RocksDB's native code must be loaded. */
   void registerLogOptions() {
     DBOptions database = StorageOptionsFactory.getDefaultRocksDBOptions();
