@@ -13,16 +13,20 @@ const token = BigInt(tokenText);
 const [HELLO, APPEND, STATUS, APPLIED_WRITES, GROUPS, START_GROUPS, SPREAD_GROUPS, GROUP_WRITES] = [1, 2, 5, 7, 13, 14, 15, 16];
 const [OK, ERROR] = [0, 4];
 const HEADER_BYTES = 16;
+/** @type {Map<string, {chain: bigint, listed: bigint[]}>} */
 const ledgers = new Map();
 let [count, active, index, checksum, writesOfGroup5] = [1, 1n, 0n, 0n, 0];
 
+/** @type {(...values: bigint[]) => Buffer} */
 const words = (...values) => Buffer.from(BigUint64Array.from(values).buffer);
 
+/** @param {bigint} state @param {bigint} word @returns {bigint} */
 function round(state, word) {
   const product = BigInt.asUintN(64, (state ^ word) * 0x9E3779B97F4A7C15n);
   return product ^ (product >> 32n);
 }
 
+/** @param {Buffer} payload */
 function append(payload) {
   const hasIdentity = payload.length >= 16 && payload.readUInt32LE(4) === 0x31575052;
   const number = hasIdentity ? payload.readBigUInt64LE(8) : 0n;
@@ -38,19 +42,22 @@ function append(payload) {
   ledgers.set(key, { chain: round(chain, mix), listed });
 }
 
+/** @param {bigint} stream @param {bigint} group @returns {Buffer} */
 function page(stream, group) {
   const { chain, listed } = ledgers.get(`${stream} ${group}`) ?? { chain: 0n, listed: [] };
   const size = BigInt(listed.length);
   return words(ledgers.size > 0 ? 1n : 0n, chain, size, size, ...listed.flatMap((number) => [number, number + 1n]));
 }
 
+/** @param {Buffer} request */
 function startGroups(request) {
   active = BigInt(request.readUInt32LE(4));
   for (; count < request.readUInt32LE(); count++) {
-    if (defect === "descriptors") fs.openSync("/dev/null");
+    if (defect === "descriptors") fs.openSync("/dev/null", "r");
   }
 }
 
+/** @param {number} kind @param {Buffer} request @returns {Buffer | undefined} */
 function reply(kind, request) {
   if (kind === HELLO) return words(BigInt(Math.min(5, request.readUInt16LE(10))), token, 1n << 20n).subarray(0, 20);
   if (kind === STATUS) return words(2n << 32n, 0n, 1n, index, index, index, checksum, token);

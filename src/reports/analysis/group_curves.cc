@@ -190,8 +190,9 @@ bool GroupCurve::ends_before(std::uint64_t groups) const {
          (last.room && *last.room < static_cast<double>(groups));
 }
 
-Conditions apart_from_groups(Conditions conditions) {
+Conditions apart_from_groups(const Conditions& with_groups) {
   static const std::regex counts(R"((^| )(active_)?groups=[^ ]+)");
+  Conditions conditions = with_groups;
   conditions.variant = std::regex_replace(conditions.variant, counts, "");
   conditions.variant.erase(0, conditions.variant.find_first_not_of(' '));
   conditions.knobs.clear();  // Those that the user chose are in the variant.

@@ -7,8 +7,8 @@
 #include <cmath>
 
 #include "base/collections.h"
+#include "base/escape.h"
 #include "base/numbers.h"
-#include "base/printable.h"
 #include "conclude/group_words.h"
 
 namespace raftperf::report {

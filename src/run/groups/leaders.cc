@@ -60,8 +60,8 @@ record::GroupFailoverRecord follow(const History& history, const record::FaultRe
   };
   const std::uint64_t total = count_of(State::kLed);
   std::vector<double> times_s;
-  for (double at_s = replay.next_s(); std::isfinite(at_s) && times_s.size() < total;
-       at_s = replay.next_s()) {
+  while (std::isfinite(replay.next_s()) && times_s.size() < total) {
+    const double at_s = replay.next_s();
     replay.advance();
     const Leaders now = replay.leaders();
     for (std::size_t group = 0; group < now.size(); ++group) {

@@ -2,6 +2,7 @@
 #include "plan/configuration.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cluster/server_checksum.h"
 #include "record/environment.h"

@@ -62,7 +62,7 @@ struct GroupCurve {
 };
 
 /// The conditions that the runs of a curve share.
-Conditions apart_from_groups(Conditions conditions);
+Conditions apart_from_groups(const Conditions& with_groups);
 
 /// A curve for each configuration and load among the runs without a fault, if one of them had
 /// several groups. It may have a single point.
