@@ -18,5 +18,5 @@ add_custom_target(playwright
 add_dependencies(e2e-tests playwright)
 raftperf_tool_test(browser
   COMMAND ${CMAKE_COMMAND} -E env RAFTPERF=$<TARGET_FILE:raftperf> CHROMIUM=${CHROMIUM}
-    PLAYWRIGHT=${playwright}/package ${NODE} --test report_test.mjs run_page_test.mjs)
+    PLAYWRIGHT=${playwright}/package ${NODE} --test failure_page_test.mjs report_test.mjs run_page_test.mjs)
 set_tests_properties(browser PROPERTIES PROCESSORS 3)  # a core, as in tests/e2e/scheduling.cmake

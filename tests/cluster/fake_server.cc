@@ -48,6 +48,22 @@ struct Connection {
   }
 }
 
+/// What a wall-clock profile should find.
+[[gnu::noinline]] void sleep_on_purpose() {
+  (void)::usleep(3000);
+  asm volatile("");  // No tail call
+}
+
+/// What a stack trace should show.
+[[gnu::noinline]] void fail_on_purpose(bool hangs) {
+  if (!hangs) {
+    (void)::raise(SIGSEGV);
+  }
+  while (true) {
+    (void)::pause();
+  }
+}
+
 class Server {
  public:
   Server(const Options& options, FileDescriptor listener)
@@ -98,6 +114,13 @@ class Server {
     } else {
       if (options_.bad("slow")) {
         slow_on_purpose();
+      }
+      if (options_.bad("sleepy")) {
+        sleep_on_purpose();
+      }
+      if (operations_ == 50 && (options_.bad("segfault") || options_.bad("hang"))) {
+        fmt::print(stderr, "write 50 with password=hunter2\n");
+        fail_on_purpose(options_.bad("hang"));
       }
       wire::append_value(out, wire::reply_to(frame), ++operations_);
     }

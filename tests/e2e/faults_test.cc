@@ -24,6 +24,19 @@ class EmulatedNetwork : public LibraftTest {
 };
 using Faults = LibraftTest;
 
+TEST_F(Faults, AwaitTheirEventsAndHitTheNodeOfTheEvent) {
+  const Ended ended = run(
+      run_libraft(kLoad + Words{"--measure", "5m", "--fault",
+                                "kill-follower@0s+300ms,stop-follower@restart+100ms,recover:1m,"
+                                "kill-leader@0s+300ms,stop-leader@new-leader+100ms,recover:1m"}));
+  std::vector<record::FaultRecord> injections = read_record().faults;
+  std::erase_if(injections, [](const record::FaultRecord& step) { return step.healing; });
+  ASSERT_EQ(injections.size(), 4U) << ended.out << ended.err;
+  EXPECT_EQ(injections[1].nodes, injections[0].nodes);
+  EXPECT_GE(injections[1].at_s, injections[0].at_s + 0.3);
+  EXPECT_EQ(injections[3].fault, "stop-leader@new-leader+100ms");
+}
+
 TEST_F(EmulatedNetwork, AWriteTakesTheRoundTripToTheNearestMajority) {
   const Ended ended = run(run_libraft(kLoad + Words{"--measure", "1s", "--rtt", "100ms,0-1:20ms"}));
   const auto record = read_record();

@@ -77,6 +77,24 @@ TEST_F(Flamegraph, AFunctionMadeSlowTopsTheDifference) {
   }
 }
 
+TEST_F(Flamegraph, AFunctionThatSleepsTopsTheWaits) {
+  if (const auto usable = observe::check_perf(); !usable) {
+    GTEST_SKIP() << usable.error();
+  }
+  if (const nlohmann::json leader = profile("a", "no").at(0); leader["kernel"] == false) {
+    GTEST_SKIP() << leader["wall_note"];
+  }
+  profile("b", "sleepy");
+  const auto waits_of = [this](const Words& sides) {
+    const Ended compared = run(Words{"compare", "--json"} + sides);
+    return nlohmann::json::parse(compared.out)["cpu_profiles"]["roles"].at(0)["waiting"];
+  };
+  EXPECT_EQ(waits_of({"a", "b"})["grew"].at(0)["function"],
+            "(anonymous namespace)::sleep_on_purpose");
+  EXPECT_EQ(waits_of({"b", "a"})["shrank"].at(0)["function"],
+            "(anonymous namespace)::sleep_on_purpose");
+}
+
 TEST_F(Flamegraph, WhatIsMissingIsOneLineBeforeAnythingStarts) {
   const Extras no_tools{.environment = {{"PATH", here()}}};
   expect_refusal(run_fake(), no_tools, ": perf is missing; run: apt-get install linux-perf");

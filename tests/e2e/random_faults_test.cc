@@ -59,7 +59,9 @@ elections.timeout = "100ms"
   EXPECT_LE(line_count(found.out + found.err), 24) << found.out << found.err;
   EXPECT_TRUE(has(read_file(out() / "1" / "report.html"), "acknowledged writes"));
   EXPECT_TRUE(has(read_file(out() / "random.json"), "no elections.fast"));
-  const Ended again = run({"run", "--config", out() / "1" / "repeat.toml"});
+  std::filesystem::remove(here() / "lossy.toml");  // As on another machine.
+  std::filesystem::rename(out() / "1", here() / "received");
+  const Ended again = run({"run", "--config", "received/repeat.toml"});
   EXPECT_EQ(again.status, 1) << again.err;
   EXPECT_TRUE(has(again.out, "SAFETY VIOLATED by lossy: node0 lost")) << again.out;
 }

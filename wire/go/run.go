@@ -91,6 +91,7 @@ func Run(system string, start func(*Server, Options) (Raft, error), moreModes ..
 		"raft", options.Nodes[options.Node], "pid", os.Getpid(), "run_token", *runToken)
 	go server.serve(listener)
 	go server.startWantedGroups()
+	go offerWallClock()
 
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)

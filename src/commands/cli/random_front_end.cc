@@ -13,6 +13,7 @@
 #include "cli/default_directory.h"
 #include "cli/report_page.h"
 #include "experiment/random/random_report.h"
+#include "experiment/random/server_copy.h"
 #include "report/printed.h"
 
 namespace raftperf::cli {
@@ -63,6 +64,8 @@ Result<void> store_outcome(const experiment::RandomPlan& plan,
   for (const std::filesystem::path& folder : kept) {
     TRY(write_report(place, {folder}, folder / "report.html",
                      [](const auto& /*rows*/) { return analysis::kDefaultTarget; }));
+    TRY_ASSIGN(const run::Plan any_round, plan.run_of(outcome.findings.front().first.round, place));
+    TRY(experiment::copy_server(any_round, plan.system, folder));
   }
   return {};
 }

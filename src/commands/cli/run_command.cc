@@ -12,7 +12,9 @@
 #include "base/json_text.h"
 #include "base/numbers.h"
 #include "cli/progress_line.h"
+#include "cli/report_page.h"
 #include "config/toml_reader.h"
+#include "experiment/random/server_copy.h"
 #include "kubernetes/plan/plan_model.h"
 #include "measure/measurer.h"
 #include "plan/make_plan.h"
@@ -60,6 +62,14 @@ bool print_result(const run::SessionResult& result, const Options& options,
   return true;
 }
 
+void write_failure_page(const Place& place, const std::filesystem::path& folder,
+                        const analysis::Target& target, std::FILE* news) {
+  const std::filesystem::path page = folder / "report.html";
+  const auto written =
+      write_report(place, {folder}, page, [&target](auto /*rows*/) { return target; });
+  say(news, "{:<12}{}\n", "page", written ? page.string() : "not written: " + written.error());
+}
+
 /// `raftperf run SYSTEM`: one run, from options to verdict.
 class RunCommand final : public Command {
  public:
@@ -87,7 +97,12 @@ class RunCommand final : public Command {
     TRY(options_.resolve(config_file_));
     if (system_.empty() && !config_file_.empty()) {
       TRY_ASSIGN(const toml::table table, read_toml(config_file_, "--config " + config_file_));
-      system_ = table["system"].value_or("");
+      system_ = experiment::original_or_copy(table["system"].value_or(""), config_file_);
+    }
+    if (!config_file_.empty() && options_.has_value("executable")) {
+      const std::string executable = options_.text("executable");
+      const std::string found = experiment::original_or_copy(executable, config_file_);
+      TRY(found == executable ? Result<void>() : options_.give("executable", found));
     }
     if (system_.empty()) {
       return Error::invalid("system is required (see: raftperf run --help)");
@@ -128,6 +143,11 @@ Result<int> run_once(Options& options, const std::string& system, const Place& p
   conclude::Statements statements = statements_of(result);
   if (!print_result(result, options, session.target, output, detail, client.with_line)) {
     statements.push_back(conclude::statement("not_written"));
+  }
+  if (analysis::sweep_row(result.record).is_alarming() && result.trouble.empty()) {
+    write_failure_page(
+        place, result.folder, session.target,
+        output == Output::kJson || options.text("progress") == "json" ? stderr : stdout);
   }
   const conclude::Conclusion conclusion =
       report::run_conclusion(result.record, session.target, statements);

@@ -167,6 +167,11 @@ std::vector<Silence> Monitor::silences() const {
   return silences_;
 }
 
+std::vector<RoleHistory::Entry> Monitor::role_history() const {
+  const std::scoped_lock lock(mutex_);
+  return roles_.entries();
+}
+
 std::optional<LeaderView> Monitor::wait_for_leader(std::chrono::milliseconds timeout) const {
   std::unique_lock lock(mutex_);
   const bool there =
@@ -237,6 +242,8 @@ void Monitor::note(std::size_t node, Clock::time_point asked, const NodeView& fr
     view.last->node = static_cast<int>(node);
     view.last->leader = static_cast<int>(leading - views_.begin());
   }
+  roles_.add(static_cast<int>(node), fresh.contact == Contact::kSilent ? asked : Clock::now(),
+             view);
   // Else the first leader would be whichever claimant responds first, and the true one a change.
   if (std::ranges::count(views_, Contact::kUnknown, &NodeView::contact) == 0) {
     publish(decide_leader(views_));

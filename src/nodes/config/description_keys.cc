@@ -56,6 +56,7 @@ constexpr auto kTopKeys = std::to_array<DescriptionKey>({
     {"profiles", "required without `[http]` or `[grpc]`", "[operations](#profilesname)"},
     {"leader", "", "[how the leader is found and moved](#leader)"},
     {"log_patterns", "", "[log lines that explain stalls](#log_patterns)"},
+    {"components", "", "[which code a function belongs to](#components)"},
     {"snapshots", "", "[how to cause and recognise a snapshot](#snapshots)"},
     {"groups", "", "[whether it can run many Raft groups](#groups)"},
     {"payload_limits", "", "[the library's limits on a payload](#payload_limitsname)"},
@@ -221,6 +222,13 @@ constexpr auto kDefectKeys = std::to_array<DescriptionKey>({
     {"faults", "", "a list of kinds of fault, of which the run had one"},
     {"set", "", "a table of knobs that the run had"},
     {"nodes", "", "the number of nodes with which the cluster began"},
+});
+
+constexpr auto kComponentKeys = std::to_array<DescriptionKey>({
+    {"log", "", "the code that stores the Raft log"},
+    {"transport", "", "the code that carries messages between the nodes"},
+    {"adapter", "", "the server around the library, with its clients and its state machine"},
+    {"library", "", "the rest of the library"},
 });
 
 constexpr auto kGroupKeys = std::to_array<DescriptionKey>({
@@ -434,6 +442,13 @@ POSIX extended regular expressions for [log lines](DIAGNOSIS.md#log-patterns). E
 line that reports its event.
 )md",
      .keys = kLogPatternKeys,
+     .remarks = ""},
+    {.path = "components",
+     .introduction = R"md(
+POSIX extended regular expressions for function names, by which `--flamegraph`
+[divides the CPU time](DIAGNOSIS.md#cpu-time-by-component). The first of these that matches a function applies.
+)md",
+     .keys = kComponentKeys,
      .remarks = ""},
     {.path = "snapshots",
      .introduction = R"md(

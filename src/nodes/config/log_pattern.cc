@@ -65,13 +65,13 @@ std::optional<std::string> LogPattern::match(const std::string& line) const {
              : line.substr(static_cast<std::size_t>(from), static_cast<std::size_t>(to - from));
 }
 
-std::map<std::string, std::string> read_log_patterns(TomlReader& top) {
+std::map<std::string, std::string> read_patterns(TomlReader& top, const char* name) {
   std::map<std::string, std::string> patterns;
-  auto table = top.table("log_patterns");
+  auto table = top.table(name);
   if (!table) {
     return patterns;
   }
-  for (const DescriptionKey& key : description_keys("log_patterns")) {
+  for (const DescriptionKey& key : description_keys(name)) {
     const std::string cause(key.name);
     const std::string expression = table->text(cause, "");
     if (expression.empty()) {

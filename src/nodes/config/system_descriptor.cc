@@ -432,7 +432,8 @@ Result<void> read_description(const toml::table& table, const fs::path& file,
   read_profiles(top, system);
   read_leader(top, system);
   system.metrics = read_metrics(top, system.ports);
-  system.log_patterns = read_log_patterns(top);
+  system.log_patterns = read_patterns(top, "log_patterns");
+  system.components = read_patterns(top, "components");
   read_snapshots(top, mistakes, system);
   read_groups(top, mistakes, system);
   read_payload_limits(top, system);

@@ -18,13 +18,16 @@
 #include "base/files.h"
 #include "events/event_log.h"
 #include "events/node_exit.h"
+#include "host/core_dump.h"
 #include "host/job.h"
 #include "host/keeper_client.h"
+#include "host/log_clock.h"
 #include "host/machine_report.h"
 #include "host/node_faults.h"
 #include "host/node_log.h"
 #include "host/plain_numbers.h"
 #include "host/ports.h"
+#include "host/private_evidence.h"
 #include "host/room.h"
 #include "host/thread_states.h"
 #include "host/traffic.h"
@@ -105,8 +108,13 @@ class Keeper {
     TRY(faults_.prepare(spec_));
     if (!spec_.address.empty()) {
       TRY_ASSIGN(listener_, net::listen_on(spec_.address, 0));
+      (void)allow_cores();
     }
-    return start();
+    TRY(start());
+    if (spec_.is_server()) {
+      log_clock_.emplace(folder_.log());
+    }
+    return {};
   }
 
   Result<void> start() {
@@ -361,6 +369,12 @@ class Keeper {
     if (spec_.word.empty() || !request.starts_with(spec_.word)) {
       return "invalid token for this node's supervisor";
     }
+    if (constexpr std::string_view kMarks = " log-marks "; order.starts_with(kMarks)) {
+      return log_clock_ ? log_clock_->marks_text(order.substr(kMarks.size())) : "";
+    }
+    if (constexpr std::string_view kKeep = " keep "; order.starts_with(kKeep)) {
+      return keep_evidence(order.substr(kKeep.size()));
+    }
     constexpr std::string_view kJoin = " join ";
     // An order to start can arrive together with the news of the exit, and is read first.
     if ((order == " start" || order.starts_with(kJoin)) && process_ && process_->ended()) {
@@ -392,6 +406,23 @@ class Keeper {
     }
     end_as_told(order == " kill");
     return std::string(kKeeperDone);
+  }
+
+  std::string keep_evidence(std::string_view request) {
+    if (process_ && process_->ended()) {
+      end_program("itself", EventOrigin::kUnplanned);
+    }
+    std::string response = serve_evidence(
+        {.job = folder_.path(),
+         .log = folder_.log(),
+         .data = spec_.data.empty() ? fs::path() : spec_.faults.server_directory(spec_.data),
+         .process = process_ ? &*process_ : nullptr,
+         .has_crashed = has_crashed_},
+        request);
+    if (process_ && process_->ended()) {
+      end_program("told", EventOrigin::kPlanned);
+    }
+    return response;
   }
 
   /// REQUIRES: the program runs.
@@ -434,6 +465,10 @@ class Keeper {
     end.update(to_json(exit_of_program()));
     if (const auto written = folder_.write("end", end); !written) {
       (void)fail(written.error());
+    }
+    if (exit_of_program().fatal_signal().value_or(SIGKILL) != SIGKILL) {
+      has_crashed_ = has_crashed_ || origin == EventOrigin::kUnplanned;
+      (void)collect_core(folder_.path());
     }
     cpu_of_ended_ += std::exchange(cpu_of_running_, {});
     process_->reap();
@@ -500,6 +535,8 @@ class Keeper {
   std::optional<int> taken_port_;        ///< See `NodeExit`.
   std::chrono::nanoseconds cpu_of_ended_{0};    ///< The program's earlier lives.
   std::chrono::nanoseconds cpu_of_running_{0};  ///< As `note_usage` last saw it.
+  bool has_crashed_ = false;                    ///< See `EvidenceSource`.
+  std::optional<LogClock> log_clock_;
   TrafficMeter traffic_;
   std::vector<FileDescriptor> watchers_;
   std::vector<Caller> callers_;

@@ -96,6 +96,9 @@ Conclusion conclusion_of(Statements statements, std::string_view result) {
     conclusion.headline +=
         fmt::format("{}{}. ", first->text,
                     end - first > 1 ? fmt::format(" ({} runs in all)", end - first) : "");
+    if (conclusion.lead_size == 0) {
+      conclusion.lead_size = conclusion.headline.size() - 1;
+    }
     if (conclusion.evidence.empty()) {
       conclusion.evidence = first->evidence;
     }

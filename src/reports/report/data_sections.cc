@@ -106,7 +106,9 @@ Section rows_section(const Subject& subject) {
                           row.dropped ? count_text(*row.dropped) : "-",
                           row.burst ? count_text(*row.burst) : "-",
                           row.durability.empty() ? "-" : row.durability,
-                          {row.rig == RigStatus::kNone ? "-" : std::string(to_string(row.rig)),
+                          {row.is_violation()            ? "VIOLATED"
+                           : row.rig == RigStatus::kNone ? "-"
+                                                         : std::string(to_string(row.rig)),
                            row.rig == RigStatus::kInvalid   ? Tone::kBad
                            : row.rig == RigStatus::kSuspect ? Tone::kDoubt
                                                             : Tone::kPlain},

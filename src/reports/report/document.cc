@@ -112,7 +112,7 @@ constexpr std::array kLibraries{"vega.min.js", "vega-lite.min.js"};
 constexpr std::array kLicences{"vega.licence", "vega-lite.licence"};
 constexpr std::array kCharts{"chart_parts.js",  "rate_charts.js", "timeline_panels.js",
                              "run_charts.js",   "flame_graph.js", "wait_charts.js",
-                             "group_charts.js", "figures.js"};
+                             "group_charts.js", "node_lanes.js",  "figures.js"};
 
 /// These files of the page, one after the other, each with `end` behind it.
 Result<std::string> read_parts(const fs::path& folder, std::span<const char* const> names,
@@ -173,6 +173,24 @@ class Writer {
       html_ += fmt::format("<pre>{}</pre>",
                            escape_html(fmt::format("{}", fmt::join(excerpt.lines, "\n"))));
     }
+    html_ += "</div>\n";
+  }
+
+  void operator()(const MergedLog& log) {
+    const auto focus = std::ranges::lower_bound(log.lines, log.focus_s, {}, &MergedLog::Line::at_s);
+    const auto write_lines = [this](std::span<const MergedLog::Line> lines) {
+      for (const MergedLog::Line& line : lines) {
+        html_ += fmt::format(
+            "<p><time>{:.3f}</time><b "
+            "style=\"color:var(--series-{})\">node{}</b><span>{}</span></p>\n",
+            line.at_s, line.node % 8 + 1, line.node, escape_html(printable_text(line.text)));
+      }
+    };
+    html_ += "<div class=\"log\" tabindex=\"0\">\n";
+    write_lines({log.lines.begin(), focus});
+    html_ += fmt::format("<p class=\"focus\"><time>{:.3f}</time><b></b><span>{}</span></p>\n",
+                         log.focus_s, escape_html(log.focus_label));
+    write_lines({focus, log.lines.end()});
     html_ += "</div>\n";
   }
 
@@ -255,8 +273,8 @@ class Writer {
   void write(const Document& document, const std::string& suffix = "") {
     // The heading is the conclusion's first sentence.
     const std::string& lead = document.standfirst.empty() ? document.title : document.standfirst;
-    const std::size_t stop = lead.find(". ");
-    const bool has_more = stop != std::string::npos;
+    const std::size_t stop = document.lead_size > 0 ? document.lead_size - 1 : lead.find(". ");
+    const bool has_more = stop < lead.size() - 1;
     html_ += fmt::format(
         "<header>\n<p class=\"kicker\">{}</p>\n<h1>{}</h1>\n{}{}<p class=\"conditions\">{}</p>\n"
         "</header>\n",

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "base/files.h"
 #include "report/run_details.h"
 #include "report/scorecard.h"
 #include "report/sections.h"
@@ -35,27 +34,6 @@ Table with_bars(const Subject& subject, const analysis::Scorecard& card) {
 }
 
 }  // namespace
-
-Section failures_section(const Subject& subject) {
-  constexpr std::size_t kFailedRunsMax = 10;
-  Section section{.title = "Failures", .id = "failures"};
-  const bool is_alone = subject.inputs.rows.size() == 1;
-  std::size_t shown = 0;
-  for (const RunInput& run : subject.inputs.runs) {
-    if (run.record.failures.empty() || ++shown > kFailedRunsMax) {
-      continue;
-    }
-    for (const record::FailureRecord& failure : run.record.failures) {
-      const std::string where =
-          is_alone ? "" : fmt::format("{}, run {}: ", run.row.system, run.row.folder);
-      section.add(Excerpt{.title = where + failure.detail, .lines = failure.log});
-    }
-    for (const std::filesystem::path& log : entries_of(run.folder / "logs")) {
-      section.add(Link{.label = log.filename().string(), .file = log});
-    }
-  }
-  return section;
-}
 
 Section faults_section(const Subject& subject) {
   const auto card = analysis::scorecard(subject.inputs.rows);

@@ -47,15 +47,36 @@ TEST_F(FunctionCosts, GrowthIsPerOperationAndBeyondSamplingError) {
                   "main;parse 1000\nmain;hash 1000\nmain;log;copy 50\nmain;apply;copy 900\n"
                   "main;rare 6\n"));
   ASSERT_EQ(comparison.roles.size(), 1U);
-  EXPECT_NEAR(comparison.roles[0].a_us, 310.2, 1e-6);
-  const auto& grew = comparison.roles[0].grew;
+  EXPECT_NEAR(comparison.roles[0].cpu.a, 310.2, 1e-6);
+  const auto& grew = comparison.roles[0].cpu.grew;
   ASSERT_EQ(grew.size(), 2U);
   EXPECT_EQ(grew[0].function, "copy");
-  EXPECT_EQ(grew[0].caller, "apply");
-  EXPECT_NEAR(grew[0].b_us - grew[0].a_us, 180, 1e-6);
+  EXPECT_EQ(grew[0].context, "apply");
+  EXPECT_NEAR(grew[0].b - grew[0].a, 180, 1e-6);
   EXPECT_EQ(profile_comparison_json(comparison)["roles"][0]["grew"][1]["function"], "hash");
   const std::string text = profile_comparison_text(comparison);
   EXPECT_NE(text.find("10.00  190.00  +180.00\n  from apply\n"), std::string::npos) << text;
+}
+
+TEST_F(FunctionCosts, NamesWhatShrankAndWhatWaitsButNotABusierMachine) {
+  const auto with_waits = [this](const std::string& cpu, const std::string& wall_clock) {
+    RunInput made = run(1000, cpu);
+    write(made.folder.filename().string() + "/wall.folded", wall_clock);
+    made.record.flamegraphs[0].wall_file = "wall.folded";
+    made.record.window.measure_s = 10;
+    return made;
+  };
+  const std::string always = "[waiting];timer;time.Sleep 10000\n";
+  const ProfileDifference difference =
+      compare(with_waits("main;write 5000\nmain;clone 100\n", always + "[idle];poll 9000\n"),
+              with_waits("main;write 6500\n", always + "[waiting];append;std::nap;usleep 6000\n"))
+          .roles.at(0);
+  EXPECT_TRUE(difference.cpu.grew.empty());
+  EXPECT_EQ(difference.cpu.shrank.at(0).function, "clone");
+  ASSERT_EQ(difference.waiting.value().grew.size(), 1U);
+  EXPECT_EQ(difference.waiting->grew[0].function, "append");
+  EXPECT_NEAR(difference.waiting->grew[0].b, 0.6, 1e-9);
+  EXPECT_TRUE(difference.waiting->shrank.empty());
 }
 
 TEST_F(FunctionCosts, SaysWhyProfilesAreNotCompared) {

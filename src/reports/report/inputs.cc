@@ -24,6 +24,7 @@
 #include "base/text_input.h"
 #include "record/csv_lines.h"
 #include "record/results_folder.h"
+#include "record/roles.h"
 #include "record/secrets.h"
 #include "report/equal_configurations.h"
 #include "report/stored_search.h"
@@ -85,7 +86,8 @@ class Reader {
       if (fs::is_directory(file, ignored) || file.filename() == "run.json" ||
           (file.filename() == kSearchFile && !fs::is_other(file, ignored)) ||
           (has_extension(file, ".csv") && !timeline && file.filename() != "nodes.csv" &&
-           file.filename() != "watch.csv" && !fs::is_other(file, ignored))) {
+           file.filename() != "watch.csv" && file.filename() != record::kRolesFile &&
+           !fs::is_other(file, ignored))) {
         read(file);
       }
     }

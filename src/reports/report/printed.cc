@@ -92,6 +92,7 @@ bool is_shown(const Block& block, Detail detail) {
 
 Document concluding(const conclude::Conclusion& conclusion, std::vector<Section> sections) {
   return {.standfirst = conclusion.headline,
+          .lead_size = conclusion.lead_size,
           .evidence = conclusion.evidence,
           .advice = conclusion.advice,
           .sections = std::move(sections)};

@@ -253,13 +253,14 @@ void add_group(const Subject& subject, std::vector<Section>& sections, const cha
 
 /// What happened in the run and why, in place of what only several loads can show.
 std::vector<Section> single_run_sections(const Subject& subject) {
-  std::vector<Section> sections = sections_of(subject, {failures_section, run_timeline_section});
+  std::vector<Section> sections =
+      sections_of(subject, {failures_section, flamegraphs_section, run_timeline_section});
   add_group(subject, sections, "Faults", {faults_section, linearizability_section}, {});
   for (Section& topic : run_topics(subject.inputs.runs.front().record, subject.answer.target)) {
     sections.emplace_back(std::move(topic)).group = "Result";
   }
   sections.back().blocks += fields("left out", subject.inputs.left_out);
-  add_group(subject, sections, "Data", {flamegraphs_section},
+  add_group(subject, sections, "Data", {},
             {percentiles_section, cpu_section, environment_section, rows_section});
   return sections;
 }
@@ -268,7 +269,7 @@ std::vector<Section> grouped_sections(const Subject& subject) {
   if (is_single_run(subject.inputs)) {
     return single_run_sections(subject);
   }
-  std::vector<Section> sections = sections_of(subject, {failures_section});
+  std::vector<Section> sections = sections_of(subject, {failures_section, profile_changes_section});
   for (Section& section : answer_sections(subject.inputs.rows, subject.answer)) {
     if (section.id == "answer") {
       illustrate(subject, section.blocks);
@@ -322,7 +323,10 @@ Document report_on(const Inputs& inputs, const analysis::Target& target, double 
   const Subject subject(inputs, target, p99_over_p50_max, all_systems);
   Document document = concluding(conclusion_of(subject));
   document.status = conclude::conclusion_of(subject.answer.statements).status;
-  document.title = title_of(subject.systems) + " under load";
+  const bool has_failed = std::ranges::any_of(inputs.rows, &SweepRow::is_alarming);
+  document.title = has_failed && document.lead_size > 0
+                       ? document.standfirst.substr(0, document.lead_size - 1)
+                       : title_of(subject.systems) + " under load";
   document.facts = facts(inputs);
   document.conditions = shared_text(inputs);
   document.sections = grouped_sections(subject);
@@ -366,6 +370,7 @@ Document make_report(const Inputs& inputs, const analysis::Target& target,
   if (const auto all = conclude::conclusion_of(conclude::statements_of(inputs.rows));
       all.status != conclude::conclusion_of(conclude::statements_of(places.front().rows)).status) {
     document.standfirst.insert(0, all.headline + " ");
+    document.lead_size = all.lead_size;
     document.status = all.status;
   }
   return with_searches(inputs, std::move(document));

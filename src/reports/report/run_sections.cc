@@ -13,6 +13,7 @@
 #include "base/escape.h"
 #include "base/json_text.h"
 #include "base/numbers.h"
+#include "base/text_input.h"
 #include "report/failure_counts.h"
 #include "report/outage_text.h"
 #include "report/run_details.h"
@@ -147,8 +148,11 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
                     {"lag", micros_json(row.lag_p99_ns)}});
   }
   const RunRecord& record = run.record;
-  std::string caption =
-      fmt::format("Measurement {}, load {}.", judgement_text(run.row), record.load.status);
+  // A violation makes its run INVALID, which would read as if the violation did not count.
+  const bool has_failed = run.row.is_alarming();
+  std::string caption = has_failed ? ""
+                                   : fmt::format("Measurement {}, load {}.",
+                                                 judgement_text(run.row), record.load.status);
   if (record.cluster.leader_changes > 0) {
     caption += fmt::format(" The leader changed {}.",
                            record.cluster.leader_changes == 1
@@ -161,8 +165,10 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
   if (seconds.step_s > 1) {
     caption += fmt::format(" Each step is the worst of {} seconds.", seconds.step_s);
   }
-  return {.title = fmt::format("{}, {}", record.system, load_text(subject, run.row)),
-          .caption = caption,
+  return {.title = has_failed && is_single_run(subject.inputs)
+                       ? "Latency over time"
+                       : fmt::format("{}, {}", record.system, load_text(subject, run.row)),
+          .caption = std::string(strip_blanks(caption)),
           .kind = "timeline",
           .data = {{"colour", subject.colour_of(record.system)},
                    {"target", subject.target_json()},
@@ -170,7 +176,8 @@ Figure timeline_figure(const Subject& subject, const RunInput& run, const Second
                    {"step", seconds.step_s},
                    {"rows", rows},
                    {"events", events_json(record)}},
-          .mark = mark_of(record.rig),
+          .mark = has_failed ? Cell(run.row.is_violation() ? "VIOLATED" : "FAILED", Tone::kBad)
+                             : mark_of(record.rig),
           .about = is_single_run(subject.inputs)
                        ? ""
                        : record.system + " " + load_text(subject, run.row)};

@@ -16,6 +16,7 @@
 #include "kubernetes/report/run_blocks.h"
 #include "report/answer.h"
 #include "report/failure_counts.h"
+#include "report/failure_section.h"
 #include "report/fault_digest.h"
 #include "report/function_costs.h"
 #include "report/group_lines.h"
@@ -502,7 +503,7 @@ std::vector<Section> run_topics(const RunRecord& record, const analysis::Target&
       {"Set-up", "workload",
        cluster(record) + deciding_settings(record) + network(record) + sync_time(record) +
            details_unless(shows_workload(record), workload(record) + model_blocks(record))},
-      {"Safety", "safety", safety(record) + history(record)},
+      {"Safety", "safety", safety(record) + history(record) + evidence_lines(record)},
       {"Measurement", "measured",
        details_unless(record.rig.status != RigStatus::kValid && !is_in_headline,
                       judgement("measurement", record.rig)) +

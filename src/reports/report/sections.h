@@ -42,6 +42,8 @@ Section environment_section(const Subject& subject);
 Section rows_section(const Subject& subject);
 Section failures_section(const Subject& subject);
 Section flamegraphs_section(const Subject& subject);
+/// Empty unless the profiled runs are of exactly two configurations.
+Section profile_changes_section(const Subject& subject);
 
 // REQUIRES: the inputs are one run with its record.
 Section run_timeline_section(const Subject& subject);

@@ -337,6 +337,11 @@ void list(const Fields& fields, FailureRecord& failure) {
   fields.later("signal", failure.signal);
 }
 
+void list(const Fields& fields, ComponentRecord& component) {
+  fields("name", component.name);
+  fields("samples", component.samples);
+}
+
 void list(const Fields& fields, FlamegraphRecord& flamegraph) {
   fields("role", flamegraph.role);
   fields("node", flamegraph.node);
@@ -346,6 +351,26 @@ void list(const Fields& fields, FlamegraphRecord& flamegraph) {
   fields("samples", flamegraph.samples);
   fields("kernel", flamegraph.kernel);
   fields("note", flamegraph.note);
+  fields.later("components", flamegraph.components);
+  fields.later("wall_file", flamegraph.wall_file);
+  fields.later("wall_tool", flamegraph.wall_tool);
+  fields.later("wall_note", flamegraph.wall_note);
+}
+
+void list(const Fields& fields, OperationSpan& span) {
+  fields("from_s", span.from_s);
+  fields("to_s", span.to_s);
+  fields("node", span.node);
+  fields("text", span.text);
+}
+
+void list(const Fields& fields, EvidenceRecord& evidence) {
+  fields("node", evidence.node);
+  fields("stack", evidence.stack);
+  fields("directory", evidence.directory);
+  fields("data_bytes", evidence.data_bytes);
+  fields("has_core", evidence.has_core);
+  fields("left_out", evidence.left_out);
 }
 
 void list(const Fields& fields, FollowerLagRecord& lag) {
@@ -383,6 +408,7 @@ void list(const Fields& fields, WriteViolationRecord& violation) {
   fields("numbers", violation.numbers);
   fields("sent_at_s", violation.sent_at_s);
   fields("nearest_fault", violation.nearest_fault);
+  fields.later("spans", violation.spans);
 }
 
 void list(const Fields& fields, VerificationRecord& verification) {
@@ -435,6 +461,7 @@ void list(const Fields& fields, LinearizabilityRecord& check) {
   fields("visualization", check.visualization);
   fields.later("stale_read", check.stale_read);
   fields.later("stale_read_at_s", check.stale_read_at_s);
+  fields.later("spans", check.spans);
 }
 
 void list(const Fields& fields, ReturnRecord& returned) {
@@ -716,6 +743,7 @@ void list(const Fields& fields, RunRecord& record) {
   fields.later("failures", record.failures);
   fields.later("undisturbed_response_ns", record.undisturbed);
   fields.later("fault_is_condition", record.fault_is_condition);
+  fields.later("evidence", record.evidence);
   fields.later("flamegraphs", record.flamegraphs);
   fields.later("network", record.network);
   fields.later("sync_time", record.sync_time);

@@ -42,6 +42,12 @@ Result<HistoryVerdict> run_checker(const load::History& history, const CheckRequ
                  .visualization = report.value("visualized", false) ? kPageFile : "",
                  .stale_read = report.value("stale_read", ""),
                  .stale_read_at_s = report.value("stale_read_at_s", 0.0)}};
+  for (const auto& span : report.value("spans", decltype(report)::array())) {
+    verdict.result.spans.push_back({.from_s = span.value("from_s", 0.0),
+                                    .to_s = span.value("to_s", 0.0),
+                                    .node = span.value("node", 0),
+                                    .text = span.value("text", "")});
+  }
   if (*status == SafetyStatus::kOk) {
     const std::string reads = report.value("reads", "ok");
     verdict.has_stale_read = reads == "violated";

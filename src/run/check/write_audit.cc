@@ -101,16 +101,29 @@ std::string runs_text(const NumberSet& set, std::size_t shown) {
   return fmt::format("{}{}", fmt::join(runs, ", "), set.size() > shown ? " and others" : "");
 }
 
-std::optional<double> first_sent_s(const NumberSet& writes, const SentStream& sent) {
-  std::optional<double> first;
+/// Writes that were sent close together form one span.
+std::vector<record::OperationSpan> sent_spans(const NumberSet& writes, const SentStream& sent) {
+  constexpr std::size_t kSpansMax = 100;
+  constexpr double kJoinedWithinS = 0.05;
+  std::vector<record::OperationSpan> all;
   for (const load::SentWrites& worker : sent.run) {
-    if (const NumberSet own = intersection(union_of({worker.numbers}), writes); !own.empty()) {
-      const std::chrono::duration<double> at =
-          worker.time_of(own.front().first) - sent.window_start;
-      first = std::min(at.count(), first.value_or(HUGE_VAL));
+    const auto sent_s = [&](std::uint64_t number) {
+      return std::chrono::duration<double>(worker.time_of(number) - sent.window_start).count();
+    };
+    for (const NumberRun& run : intersection(union_of({worker.numbers}), writes)) {
+      all.push_back({.from_s = sent_s(run.first), .to_s = sent_s(run.end - 1)});
     }
   }
-  return first;
+  std::ranges::sort(all, {}, &record::OperationSpan::from_s);
+  std::vector<record::OperationSpan> spans;
+  for (const record::OperationSpan& span : all) {
+    if (!spans.empty() && span.from_s <= spans.back().to_s + kJoinedWithinS) {
+      spans.back().to_s = std::max(spans.back().to_s, span.to_s);
+    } else if (spans.size() < kSpansMax) {
+      spans.push_back(span);
+    }
+  }
+  return spans;
 }
 
 std::string nearest_fault(double at_s, std::span<const record::FaultRecord> faults) {
@@ -191,7 +204,10 @@ class WriteAudit {
                                    .nodes = nodes,
                                    .count = size_of(writes),
                                    .numbers = runs_text(writes, kRunsStored),
-                                   .sent_at_s = first_sent_s(writes, sent_)};
+                                   .spans = sent_spans(writes, sent_)};
+    if (!violation.spans.empty()) {
+      violation.sent_at_s = violation.spans.front().from_s;
+    }
     const bool is_one = violation.count == 1;
     std::string when = words.kind == "unsent" ? "" : ", sent during the warm-up";
     if (const double at_s = violation.sent_at_s.value_or(-1); violation.sent_at_s) {

@@ -11,6 +11,7 @@
 #include "base/collections.h"
 #include "fault/catch_up.h"
 #include "fault/repeat.h"
+#include "fault/trigger_watch.h"
 #include "judge/account.h"
 #include "metrics/window.h"
 
@@ -60,6 +61,7 @@ Result<void> prepare_faults(const Schedule& schedule, const Controls& controls) 
   }
   std::set<std::pair<const Kind*, std::string>> prepared;
   for (const Fault& fault : schedule) {
+    TRY(check_trigger(fault.trigger, controls));
     if (fault.kind().prepare != nullptr && prepared.emplace(&fault.kind(), fault.argument).second) {
       TRY(fault.kind().prepare(fault, controls));
     }
@@ -216,9 +218,17 @@ void Injector::run(Entry& entry) {
   if (entry.previous != nullptr && !await_previous(entry, due)) {
     return;
   }
+  auto last_chance = last_chance_of(entry.fault, begun);
+  if (entry.fault.trigger != Trigger::kNone) {
+    if (!await_trigger(entry, begun)) {
+      return;
+    }
+    due = Clock::now() + entry.fault.after_trigger;
+    last_chance = std::max(last_chance, due);
+  }
   // A node that does not come back ends the series, as it would for an operator.
   for (bool is_back = true; is_back; due = Clock::now() + kBetweenSlices) {
-    is_back = inject_once(entry, due, last_chance_of(entry.fault, begun));
+    is_back = inject_once(entry, due, last_chance);
     if (entry.state != State::kHealed || injections_of(entry) == 1 ||
         entry.visited.size() >= injections_of(entry)) {
       return;
@@ -299,11 +309,12 @@ bool Injector::claim(Entry& entry) {
                      : "no suitable node was available";
   const auto& keepers = controls_.nodes.keepers().nodes;
   const std::vector<cluster::NodeView> views = node_views();
-  // Repetitions stay with one follower until it leads.
+  // Repetitions stay with one follower until it leads, and so does a fault that it has triggered.
   const bool has_follower = fault.target() == Target::kFollower || fault.target() == Target::kLink;
   const int same = has_follower && entry.previous != nullptr && !entry.previous->visited.empty()
                        ? entry.previous->visited.back()
-                       : leader;
+                   : has_follower ? entry.subject.value_or(leader)
+                                  : leader;
   const bool takes_all = fault.target() == Target::kAll || fault.target() == Target::kEach;
   const auto is_free = [&](int node) {
     const auto i = static_cast<std::size_t>(node);

@@ -77,6 +77,7 @@ class Injector {
     std::vector<int> visited;                  ///< The nodes that the fault has targeted so far.
     bool gave_up = false;                      ///< The wait for its latest node was abandoned.
     std::unique_ptr<SnapshotWatch> snapshots;  ///< Watches the latest effect's nodes.
+    std::optional<int> subject;                ///< The node to which its trigger happened.
     /// The repetition before this one. Its other members may be read once it is `finished`.
     Entry* previous = nullptr;
     std::atomic<bool> next_is_due = false;
@@ -95,6 +96,8 @@ class Injector {
   [[nodiscard]] std::uint64_t applied_operations() const;
   void report_stall(const Fault& of_episode, Clock::duration length);
   [[nodiscard]] bool do_nodes_answer(Clock::time_point since) const;
+  /// False if the load, or the rest of the fault's episode, ends first.
+  bool await_trigger(Entry& entry, Clock::time_point begun);
   /// The time at which a fault stops waiting for a target. REQUIRES: its episode has begun.
   [[nodiscard]] Clock::time_point last_chance_of(const Fault& fault, Clock::time_point begun) const;
 

@@ -9,6 +9,7 @@
 #include "base/collections.h"
 #include "cluster/member_lists.h"
 #include "fault/injector.h"
+#include "fault/trigger_watch.h"
 #include "judge/account.h"
 #include "metrics/window.h"
 
@@ -67,6 +68,28 @@ Injector::Clock::time_point Injector::last_chance_of(const Fault& fault,
     }
   }
   return begun + span + *fault.recovers_within;
+}
+
+bool Injector::await_trigger(Entry& entry, Clock::time_point begun) {
+  const Fault& fault = entry.fault;
+  const std::chrono::milliseconds between_looks{fault.trigger == Trigger::kSnapshot ? 20 : 2};
+  const TriggerWatch watch(fault.trigger, controls_, begun);
+  const auto may_cause_it = [&](const Entry& other) {
+    return other.fault.episode == fault.episode && other.fault.trigger == Trigger::kNone &&
+           !other.finished;
+  };
+  entry.reason = fmt::format("its event, {}, did not happen", to_string(fault.trigger));
+  // An episode ends without the event, once its other faults have ended or the wait is too long.
+  for (bool is_last_look = false; !is_last_look && wait_until(Clock::now() + between_looks);) {
+    is_last_look = Clock::now() > last_chance_of(fault, begun) ||
+                   (fault.recovers_within && std::ranges::none_of(entries_, may_cause_it));
+    entry.subject = watch.look();
+    if (entry.subject) {
+      entry.reason = "the run ended first";
+      return true;
+    }
+  }
+  return false;
 }
 
 bool Injector::is_changing_members(const Entry& entry) {

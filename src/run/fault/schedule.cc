@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "base/enum_name.h"
 #include "base/nearest.h"
 #include "base/units.h"
 #include "fault/kind.h"
@@ -41,14 +42,32 @@ Result<Name> find_name(std::string_view text) {
                   hint.empty() ? fmt::format("; use one of {}", fmt::join(known, ", ")) : hint));
 }
 
+Result<void> read_start(std::string_view when, Fault& fault) {
+  const std::size_t colon = when.find(':');
+  for (const Trigger trigger : {Trigger::kNewLeader, Trigger::kRestart, Trigger::kSnapshot}) {
+    fault.trigger = when.substr(0, colon) == to_string(trigger) ? trigger : fault.trigger;
+  }
+  if (fault.trigger == Trigger::kNone) {
+    const auto at = parse_duration(when);
+    fault.at = at ? *at : fault.at;
+    return at ? Result<void>()
+              : Error::invalid(
+                    "expected a start time after '@', or new-leader, restart or snapshot");
+  }
+  const auto delay =
+      parse_duration(colon == std::string_view::npos ? "0s" : when.substr(colon + 1));
+  if (!delay) {
+    return Error::invalid("expected a delay after '{}:'", to_string(fault.trigger));
+  }
+  fault.after_trigger = std::min<std::chrono::nanoseconds>(*delay, kYear);
+  return interval_of(fault) ? Error::invalid("a fault that awaits an event takes no interval")
+                            : Result<void>();
+}
+
 Result<void> read_times(std::string_view times, Fault& fault) {
   times = times.substr(0, times.find('/'));
   const std::size_t plus = times.find('+');
-  const auto at = parse_duration(times.substr(0, plus));
-  if (!at) {
-    return Error::invalid("expected a start time after '@'");
-  }
-  fault.at = *at;
+  TRY(read_start(times.substr(0, plus), fault));
   if (plus == std::string_view::npos) {
     return {};
   }
@@ -121,12 +140,17 @@ Result<void> end_episode(std::string_view entry, int episode, Schedule& schedule
 
 /// Whether both would kill or pause the same node. `first` does not start later than `second`.
 bool conflict(const Fault& first, const Fault& second) {
-  return first.episode == second.episode && first.kind().halts && second.kind().halts &&
+  return first.trigger == Trigger::kNone && second.trigger == Trigger::kNone &&
+         first.episode == second.episode && first.kind().halts && second.kind().halts &&
          (first.target() == Target::kAll || second.target() == Target::kAll) &&
          (!first.length || first.at + *first.length >= second.at);
 }
 
 }  // namespace
+
+std::string_view to_string(Trigger trigger) {
+  return enum_name(trigger, {"", "new-leader", "restart", "snapshot"});
+}
 
 const Kind& Fault::kind() const { return *name_of(*this).kind; }
 
@@ -165,7 +189,7 @@ Result<Schedule> parse_schedule(std::string_view text) {
 bool lasts_throughout(const Schedule& schedule, std::chrono::nanoseconds window) {
   return !schedule.empty() && std::ranges::all_of(schedule, [window](const Fault& fault) {
     return fault.kind().heals && fault.episode == 0 && fault.at.count() == 0 &&
-           fault.length.value_or(window) >= window;
+           fault.trigger == Trigger::kNone && fault.length.value_or(window) >= window;
   });
 }
 

@@ -16,6 +16,19 @@ std::string problem_of(const std::string& text, int nodes = 3) {
   return checked ? "" : checked.error();
 }
 
+TEST(Schedule, AFaultMayAwaitAnEvent) {
+  const Schedule schedule = *parse_schedule("kill-leader@new-leader:20ms+1s,restart-all@restart");
+  EXPECT_EQ(schedule.at(0).trigger, Trigger::kNewLeader);
+  EXPECT_EQ(schedule.at(0).after_trigger, 20ms);
+  EXPECT_EQ(schedule.at(0).length, 1s);
+  EXPECT_EQ(schedule.at(1).trigger, Trigger::kRestart);
+  EXPECT_TRUE(check_schedule(schedule, 10s, 3));
+  EXPECT_FALSE(lasts_throughout(*parse_schedule("isolate-follower@snapshot"), 10s));
+  EXPECT_TRUE(
+      problem_of("kill-leader@restart:soon").starts_with("expected a delay after 'restart:'"));
+  EXPECT_TRUE(problem_of("kill-leader@restart+1s/2s").starts_with("a fault that awaits an event"));
+}
+
 TEST(Schedule, IsSortedAndHasAmounts) {
   const Schedule schedule =
       *parse_schedule("slow-disk-all:10ms@5s,loss-leader:2.5%@1s+500ms,restart-all@7");

@@ -9,22 +9,9 @@
 #include "base/printable.h"
 #include "config/server_secrets.h"
 #include "measure/failure_check.h"
-#include "observe/kept_log.h"
 
 namespace raftperf::run {
 namespace {
-
-std::string without_secrets(const SessionContext& context, std::string log) {
-  log = without_known_credentials(context, std::move(log));
-  std::string redacted;
-  // Redacts line by line, so that an unmatched quote hides no more than one line.
-  for (std::string_view rest = log; !rest.empty();) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    redacted.append(record::redact_log_line(line)).append("\n");
-    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-  }
-  return redacted;
-}
 
 void show_log_lines(const SessionContext& context, const record::FailureRecord& failure) {
   for (const std::string& line : lines_explaining(failure, context, 0)) {
@@ -50,12 +37,24 @@ std::string without_known_credentials(const SessionContext& context, std::string
   return record::without_credentials(std::move(text), context.plan.load.driver.settings);
 }
 
+std::string without_secrets(const SessionContext& context, std::string log) {
+  log = without_known_credentials(context, std::move(log));
+  std::string redacted;
+  // Redacts line by line, so that an unmatched quote hides no more than one line.
+  for (std::string_view rest = log; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    redacted.append(record::redact_log_line(line)).append("\n");
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+  }
+  return redacted;
+}
+
 Result<std::string> redacted_log(const SessionContext& context, std::size_t node,
-                                 std::uint64_t from) {
+                                 std::uint64_t from, observe::LogBudget budget) {
   const auto source = [&](std::uint64_t offset, std::uint64_t limit) {
     return cluster::read_node_log(context.running.keepers, node, offset, limit);
   };
-  TRY_ASSIGN(std::string log, observe::keep_log(source, from));
+  TRY_ASSIGN(std::string log, observe::keep_log(source, from, budget));
   return without_secrets(context, std::move(log));
 }
 

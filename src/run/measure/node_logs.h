@@ -9,15 +9,19 @@
 #include <vector>
 
 #include "measure/session_context.h"
+#include "observe/kept_log.h"
 
 namespace raftperf::run {
 
 /// Removes the credentials of the driver and of the servers from a text that may quote them.
 std::string without_known_credentials(const SessionContext& context, std::string text);
 
+/// Whole lines of a log, without credentials.
+std::string without_secrets(const SessionContext& context, std::string log);
+
 /// What `observe::keep_log` keeps from the offset `from` on, without credentials.
 Result<std::string> redacted_log(const SessionContext& context, std::size_t node,
-                                 std::uint64_t from);
+                                 std::uint64_t from, observe::LogBudget budget = {});
 
 /// The `redacted_log` of each node, from the start of its log.
 std::vector<std::string> redacted_logs(const SessionContext& context);

@@ -20,7 +20,8 @@ RAFTPERF_FIELDS(raftperf::cluster::MetricsSource, path, port_offset, started_onl
 RAFTPERF_FIELDS(raftperf::cluster::RunningNodes, clients, started, missing, keepers, peers, spares)
 RAFTPERF_FIELDS(raftperf::cluster::StatusSource, protocol, settings, prefix, counts, via_proxy,
                 active_groups)
-RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length, episode, recovers_within)
+RAFTPERF_FIELDS(raftperf::fault::Fault, text, name, argument, at, length, episode, recovers_within,
+                trigger, after_trigger)
 RAFTPERF_FIELDS(raftperf::fault::FaultPlan, schedule, round_trips, p99_target, sync_time,
                 sync_concurrency, allows_unawaited_syncs, patience, has_learners)
 RAFTPERF_FIELDS(raftperf::record::KubernetesRecord, nodes, per_node_per_s, assumptions)
@@ -60,12 +61,12 @@ void serialize(Archive& archive, Json& json) {
 
 RAFTPERF_FIELDS(raftperf::run::ClientPlan, run, objects, check_perf, node_bytes, groups, target,
                 faults, system, protocol, status_protocol, status_port_offset, metrics,
-                log_patterns, profile, reads_may_be_stale, durability, snapshot_knob, snapshot_file,
-                connections_known_to_fit, limitations, deciding_settings, window_knob, plugin_dir,
-                stub_program, stub_arguments, running, version, servers_here, leader_wanted,
-                idle_p50, client_hosts, is_external, can_move_leader, key_root, way_to_check,
-                verify, preflight, flamegraph, auto_warmup, reuses_nodes, is_in_experiment,
-                may_stop_slowly, has_served, out, hdr_out, options, fleet_facts)
+                log_patterns, components, profile, reads_may_be_stale, durability, snapshot_knob,
+                snapshot_file, connections_known_to_fit, limitations, deciding_settings,
+                window_knob, plugin_dir, stub_program, stub_arguments, running, version,
+                servers_here, leader_wanted, idle_p50, client_hosts, is_external, can_move_leader,
+                key_root, way_to_check, verify, preflight, flamegraph, auto_warmup, reuses_nodes,
+                is_in_experiment, may_stop_slowly, has_served, out, hdr_out, options, fleet_facts)
 
 }  // namespace cereal
 

@@ -16,6 +16,7 @@
 #include "measure/data_verdict.h"
 #include "measure/descriptor_limit.h"
 #include "measure/failure_check.h"
+#include "measure/failure_evidence.h"
 #include "measure/footprint.h"
 #include "measure/frozen_nodes.h"
 #include "measure/hooks/stored_logs.h"
@@ -29,6 +30,7 @@
 #include "measure/session_record.h"
 #include "measure/warm_up.h"
 #include "measure/write_check.h"
+#include "record/sweep_row.h"
 
 namespace raftperf::run {
 namespace {
@@ -84,6 +86,10 @@ class Session final : public SlicedSession {
       return Result<void>();
     });
     SessionResult result{.error = error_ ? explain(*error_) : std::nullopt};
+    if (!result.error && analysis::sweep_row(record_).is_alarming()) {
+      const bool knows_starts = hooks_ && !error_;
+      attempt_evidence(knows_starts ? hooks_->log_offsets() : std::vector<std::uint64_t>());
+    }
     clean_up();
     if (!result.error) {
       result.folder = outputs_->finish(record_);
@@ -111,6 +117,16 @@ class Session final : public SlicedSession {
       error_ = Error::io(no_thread_text(error));
     } catch (const std::bad_alloc&) {
       error_ = Error::io(kNoMemoryText);
+    }
+  }
+
+  /// The record of a failure matters more than its evidence.
+  void attempt_evidence(const std::vector<std::uint64_t>& log_starts) {
+    try {
+      context_.callbacks.step("keeping the evidence of the failure");
+      record_.evidence = keep_evidence(context_, record_, log_starts, *outputs_);
+    } catch (const std::exception& error) {
+      context_.callbacks.notice(fmt::format("the evidence is incomplete: {}", error.what()));
     }
   }
 

@@ -286,7 +286,14 @@ std::vector<record::CheckRecord> SessionHooks::check_data(const RunResult& resul
 }
 
 void SessionHooks::describe(const RunResult& result) {
+  record_.workload = workload_of(context_.load, *context_.factory);
+  record_.workload->read_mode = read_mode_of(context_);
+  record_.workload->kubernetes = context_.plan.objects.model;
   record_.cost = usage_->cost(record_, result.summary);
+  for (int node = 0; sync_delay_ && node < std::ssize(record_.cost); ++node) {
+    auto& entries = record_.cost[static_cast<std::size_t>(node)].entries_per_sync;
+    entries = entries ? entries : sync_delay_->entries_per_sync(node, record_);
+  }
   if (groups_) {
     groups_->take_costs(record_);
     record_.groups = groups_->record();
@@ -301,9 +308,6 @@ void SessionHooks::describe(const RunResult& result) {
     record_.cluster.follower_lag = follower_lag_->lags();
   }
   record_.failures = keep_logs(context_, log_starts_, record_.failures);
-  record_.workload = workload_of(context_.load, *context_.factory);
-  record_.workload->read_mode = read_mode_of(context_);
-  record_.workload->kubernetes = context_.plan.objects.model;
   if (flamegraphs_) {
     record_.flamegraphs = flamegraphs_->finish();
   }

@@ -52,6 +52,9 @@ class SessionHooks {
   /// Cleans up a cluster that outlives the session, also after an Error. Returns what stays there.
   std::vector<std::string> clean_up();
 
+  /// Where this run begins in each node's log.
+  [[nodiscard]] const std::vector<std::uint64_t>& log_offsets() const { return log_starts_; }
+
   /// Whether the Error of `cluster_ready` is that the cluster serves no request.
   [[nodiscard]] bool is_unserving() const { return is_unserving_; }
   /// Whether the leader's log may explain that Error.

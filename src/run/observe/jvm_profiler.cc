@@ -7,6 +7,7 @@
 #include <fstream>
 #include <future>
 
+#include "base/files.h"
 #include "host/process.h"
 
 namespace raftperf::observe {
@@ -27,14 +28,31 @@ Result<std::filesystem::path> find_async_profiler(const std::filesystem::path& b
   return std::filesystem::absolute(library, ignored);
 }
 
+constexpr int kWallPerCpuInterval = 5;  // A wall-clock sample interrupts every thread.
+
+/// One instance of the library writes one kind of profile, and a JVM loads a copy as another one.
+Result<std::filesystem::path> second_instance(const std::filesystem::path& library, pid_t jvm) {
+  std::error_code error;
+  const std::filesystem::path copy =
+      std::filesystem::read_symlink(fmt::format("/proc/{}/cwd", jvm), error) /
+      "wall-clock-profiler.so";
+  if (!error) {
+    std::filesystem::copy_file(library, copy, std::filesystem::copy_options::skip_existing, error);
+  }
+  return error ? system_error(copy, error.value()) : Result(copy);
+}
+
 class JvmProfiler final : public Profiler {
  public:
   JvmProfiler(pid_t jvm, std::filesystem::path library, const ProfilerOptions& options)
       : jvm_(jvm),
         library_(std::move(library)),
         output_(options.scratch / "jvm.folded"),
-        interval_ns_(static_cast<std::uint64_t>(options.interval.count())),
-        start_(fmt::format("start,event=cpu,interval={}", interval_ns_)) {}
+        interval_(options.interval),
+        start_(options.is_wall_clock
+                   ? fmt::format("start,event=wall,interval={}",
+                                 kWallPerCpuInterval * interval_.count())
+                   : fmt::format("start,event=cpu,interval={}", interval_.count())) {}
 
   /// The first start parses the JVM's symbols, which must not happen in the window.
   Result<void> attach() const {
@@ -58,10 +76,7 @@ class JvmProfiler final : public Profiler {
     // Without permission for perf events, async-profiler uses timers that fire only at the kernel's
     // ticks. Its count of samples is then too low, but its total time is right.
     TRY_ASSIGN(record::FoldedStacks stacks, record::read_folded_stacks(output_));
-    for (auto& [stack, weight] : stacks) {
-      weight = std::max<std::uint64_t>(1, (weight + interval_ns_ / 2) / interval_ns_);
-    }
-    return stacks;
+    return as_samples(std::move(stacks), interval_);
   }
 
   [[nodiscard]] std::string_view tool() const override { return "async-profiler"; }
@@ -78,7 +93,7 @@ class JvmProfiler final : public Profiler {
   pid_t jvm_;
   std::filesystem::path library_;
   std::filesystem::path output_;
-  std::uint64_t interval_ns_;
+  std::chrono::nanoseconds interval_;
   std::string start_;
   // Last, since their destructors wait for commands that use the members above.
   std::future<Result<void>> started_;
@@ -108,6 +123,9 @@ Result<void> check_jvm_profiler(const std::filesystem::path& build) {
 Result<std::unique_ptr<Profiler>> attach_to_jvm(pid_t jvm, const ProfilerOptions& options) {
   TRY(check_jvm_profiler(options.build));
   TRY_ASSIGN(auto library, find_async_profiler(options.build));
+  if (options.is_wall_clock) {
+    TRY_ASSIGN(library, second_instance(library, jvm));
+  }
   auto profiler = std::make_unique<JvmProfiler>(jvm, std::move(library), options);
   TRY(profiler->attach());
   return std::unique_ptr<Profiler>(std::move(profiler));

@@ -27,20 +27,53 @@ constexpr std::array kCrashWords{
 constexpr std::array kErrorWords{"error",   "fail",      "cannot", "unable",
                                  "corrupt", "exception", "abort"};
 
-/// The output of one process, or `budget` bytes of it. Most go to the end, which explains an exit.
-Result<std::string> keep_process(const LogSource& source, std::uint64_t from, std::uint64_t to,
-                                 std::uint64_t budget) {
-  if (to - from <= budget) {
-    TRY_ASSIGN(auto whole, source(from, to - from));
-    return std::move(whole.text);
+struct ByteRange {
+  std::uint64_t from = 0;
+  std::uint64_t to = 0;
+};
+
+/// The parts of one process's output that are kept: `share` bytes of its two ends, most of them of
+/// the last, which explains an exit, and what it has of `focus`.
+std::vector<ByteRange> kept_ranges(ByteRange process, std::uint64_t share, ByteRange focus) {
+  if (process.to - process.from <= share) {
+    return {process};
   }
-  TRY_ASSIGN(auto head, source(from, budget / 4));
-  TRY_ASSIGN(auto tail, source(to - (budget - budget / 4), budget - budget / 4));
-  // Half a line could hold half a secret, which redaction would not recognise.
-  head.text.erase(head.text.rfind('\n') + 1);
-  tail.text.erase(0, std::min(tail.text.find('\n'), tail.text.size()) + 1);
-  return fmt::format("{}[raftperf: {} bytes omitted]\n{}", head.text,
-                     to - from - head.text.size() - tail.text.size(), tail.text);
+  std::vector<ByteRange> ranges{{process.from, process.from + share / 4}};
+  const ByteRange tail{process.to - (share - share / 4), process.to};
+  for (const ByteRange next :
+       {ByteRange{std::max(focus.from, process.from), std::min(focus.to, tail.from)}, tail}) {
+    if (next.from >= next.to) {
+      continue;
+    }
+    if (next.from <= ranges.back().to) {
+      ranges.back().to = std::max(ranges.back().to, next.to);
+    } else {
+      ranges.push_back(next);
+    }
+  }
+  return ranges;
+}
+
+Result<std::string> keep_process(const LogSource& source, const std::vector<ByteRange>& ranges) {
+  std::string kept;
+  std::uint64_t kept_to = ranges.front().from;
+  for (const ByteRange& range : ranges) {
+    TRY_ASSIGN(auto piece, source(range.from, range.to - range.from));
+    std::uint64_t start = range.from;
+    // Half a line could hold half a secret, which redaction would not recognise.
+    if (&range != &ranges.back()) {
+      piece.text.erase(piece.text.rfind('\n') + 1);
+    }
+    if (&range != &ranges.front()) {
+      const std::size_t size = piece.text.size();
+      piece.text.erase(0, std::min(piece.text.find('\n'), size) + 1);
+      start += size - piece.text.size();
+      kept += fmt::format("[raftperf: {} bytes omitted]\n", start - kept_to);
+    }
+    kept += piece.text;
+    kept_to = start + piece.text.size();
+  }
+  return kept;
 }
 
 bool mentions(std::string_view line, std::span<const char* const> words) {
@@ -79,7 +112,7 @@ std::vector<std::string> lines_of_last_process(std::string_view log) {
 
 }  // namespace
 
-Result<std::string> keep_log(const LogSource& source, std::uint64_t from) {
+Result<std::string> keep_log(const LogSource& source, std::uint64_t from, LogBudget budget) {
   TRY_ASSIGN(const cluster::LogPiece extent, source(0, 0));
   std::vector<std::uint64_t> bounds{std::min(from, extent.size)};
   for (const std::uint64_t restart : extent.restarts) {
@@ -87,12 +120,17 @@ Result<std::string> keep_log(const LogSource& source, std::uint64_t from) {
       bounds.push_back(restart);
     }
   }
-  const std::uint64_t budget =
-      extent.size - bounds.front() <= kKeptLogMax ? kKeptLogMax : kKeptLogMax / bounds.size();
+  const std::uint64_t around = budget.focus ? budget.bytes / 4 : 0;
+  const std::uint64_t middle = budget.focus.value_or(0);
+  const ByteRange focus{middle - std::min(middle, around), middle + around};
+  const std::uint64_t share = extent.size - bounds.front() <= budget.bytes
+                                  ? budget.bytes
+                                  : (budget.bytes - 2 * around) / bounds.size();
   bounds.push_back(extent.size);
   std::string log;
   for (std::size_t i = 0; i + 1 < bounds.size(); ++i) {
-    TRY_ASSIGN(const std::string part, keep_process(source, bounds[i], bounds[i + 1], budget));
+    TRY_ASSIGN(const std::string part,
+               keep_process(source, kept_ranges({bounds[i], bounds[i + 1]}, share, focus)));
     log.append(i == 0 ? "" : kRestartMark).append(part);
     log += log.empty() || log.ends_with('\n') ? "" : "\n";
   }

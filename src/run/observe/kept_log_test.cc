@@ -9,7 +9,8 @@ namespace {
 using LogLines = std::vector<std::string>;
 
 /// What is kept of the log of these processes.
-std::string kept_of(const std::vector<std::string>& processes, std::uint64_t from = 0) {
+std::string kept_of(const std::vector<std::string>& processes, std::uint64_t from = 0,
+                    LogBudget budget = {}) {
   cluster::LogPiece whole;
   for (const std::string& output : processes) {
     whole.restarts.push_back(whole.text.size());
@@ -20,7 +21,7 @@ std::string kept_of(const std::vector<std::string>& processes, std::uint64_t fro
                                std::uint64_t limit) -> Result<cluster::LogPiece> {
     return cluster::LogPiece{whole.text.substr(offset, limit), whole.text.size(), whole.restarts};
   };
-  return *keep_log(source, from);
+  return *keep_log(source, from, budget);
 }
 
 TEST(KeptLog, HasOnlyThePartOfThisRun) {
@@ -44,6 +45,19 @@ TEST(KeptLog, HasTheStartAndEndOfEachProcessWithinItsBound) {
   EXPECT_NE(log.find("was sent\n[raftperf: 3"), std::string::npos);
   EXPECT_NE(log.find(" bytes omitted]\na heartbeat"), std::string::npos);
   EXPECT_TRUE(log.ends_with("second end\n"));
+}
+
+TEST(KeptLog, HasTheLinesAroundAFailureInTheMiddleOfALongLog) {
+  std::string chatter;
+  while (chatter.size() < 100'000) {
+    chatter += "a heartbeat was sent\n";
+  }
+  const std::string log = kept_of({"start\n" + chatter + "elected\n" + chatter + "end\n"}, 0,
+                                  {.bytes = 4000, .focus = chatter.size()});
+  EXPECT_LT(log.size(), 4100U);
+  EXPECT_TRUE(log.starts_with("start\n") && log.ends_with("end\n"));
+  EXPECT_LT(log.find("omitted]"), log.find("sent\nelected\na heartbeat"));
+  EXPECT_GT(log.rfind("omitted]"), log.find("sent\nelected\na heartbeat"));
 }
 
 TEST(KeptLog, ExplainsACrashByItsCauseAndNotByTheEndOfItsStack) {

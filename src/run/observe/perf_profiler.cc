@@ -20,6 +20,7 @@
 #include "base/files.h"
 #include "base/text_input.h"
 #include "host/process.h"
+#include "observe/blocked_time.h"
 #include "observe/perf_script.h"
 
 namespace raftperf::observe {
@@ -27,6 +28,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kPerfPatience{120'000};
 constexpr std::size_t kMessageBytesMax = 200;
+constexpr std::uintmax_t kSwitchBytesMax = 128U << 20U;
 
 enum class Sampled : std::uint8_t { kUserSpace, kKernelToo };
 
@@ -49,8 +51,12 @@ int try_sampling(Sampled sampled) {
 
 class PerfProfiler final : public Profiler {
  public:
-  explicit PerfProfiler(const std::filesystem::path& scratch)
-      : data_(scratch / "perf.data"), log_(scratch / "perf.log"), script_(scratch / "perf.txt") {}
+  explicit PerfProfiler(const ProfilerOptions& options)
+      : data_(options.scratch / "perf.data"),
+        log_(options.scratch / "perf.log"),
+        script_(options.scratch / "perf.txt"),
+        interval_(options.interval),
+        follows_switches_(options.is_wall_clock) {}
 
   ~PerfProfiler() override {
     if (perf_) {
@@ -78,24 +84,42 @@ class PerfProfiler final : public Profiler {
     return ::recv(control_.get(), &ack, 1, MSG_DONTWAIT) == 1 ? Result<void>() : failure();
   }
 
-  void start() override { tell("enable\n"); }
-  void stop() override { tell("disable\n"); }
+  void start() override {
+    tell("enable\n");
+    started_ = std::chrono::steady_clock::now();
+  }
+  void stop() override {
+    tell("disable\n");
+    window_ = std::chrono::steady_clock::now() - started_;
+  }
 
   Result<record::FoldedStacks> finish() override {
     if (!perf_ || (perf_->signal(SIGINT) && !perf_->ended(kPerfPatience))) {
       return failure();
     }
-    TRY(cluster::output_of(
-        {"perf", "script", "--input=" + data_.string(), "--fields=ip,sym,dso", "--no-inline"},
-        {.output_file = script_,
-         .environment = {{"DEBUGINFOD_URLS", ""}},
-         .timeout = kPerfPatience}));
+    std::vector<std::string> command{"perf", "script", "--input=" + data_.string(), "--no-inline",
+                                     "--fields=ip,sym,dso"};
+    if (follows_switches_) {
+      command.back() += ",tid,time,period";
+      command.emplace_back("--show-switch-events");
+    }
+    TRY(cluster::output_of(command, {.output_file = script_,
+                                     .environment = {{"DEBUGINFOD_URLS", ""}},
+                                     .timeout = kPerfPatience}));
     std::ifstream script(script_);
-    return demangled(fold_perf_script(script));
+    if (!follows_switches_) {
+      return demangled(fold_perf_script(script));
+    }
+    std::error_code ignored;
+    const bool is_cut_short = std::filesystem::file_size(data_, ignored) >= kSwitchBytesMax;
+    return as_samples(
+        demangled(fold_blocked_time(script, is_cut_short ? window_ : std::chrono::nanoseconds{0})),
+        interval_);
   }
 
   [[nodiscard]] std::string_view tool() const override { return "perf"; }
   [[nodiscard]] bool samples_kernel() const override { return kernel_; }
+  [[nodiscard]] bool has_only_waits() const override { return follows_switches_; }
 
  private:
   /// Starts disabled, and takes commands at its standard input, a socket.
@@ -105,14 +129,19 @@ class PerfProfiler final : public Profiler {
                                    "--no-buildid",
                                    "--no-buildid-cache",
                                    "--no-bpf-event",
-                                   "--event=cpu-clock",
-                                   "--call-graph=fp",
                                    "--delay=-1",
                                    "--control=fd:0,0",
-                                   "--mmap-pages=32",
-                                   fmt::format("--count={}", options.interval.count()),
                                    fmt::format("--pid={}", fmt::join(options.processes, ",")),
                                    "--output=" + data_.string()};
+    if (follows_switches_) {
+      // Threads block in the C library, which has no frame pointers.
+      words.insert(words.end(), {"--event=context-switches", "--freq=97", "--switch-events",
+                                 "--call-graph=dwarf,8192", "--mmap-pages=64",
+                                 fmt::format("--max-size={}B", kSwitchBytesMax)});
+    } else {
+      words.insert(words.end(), {"--event=cpu-clock", "--call-graph=fp", "--mmap-pages=32",
+                                 fmt::format("--count={}", options.interval.count())});
+    }
     if (!kernel_) {  // Recent kernels check the permission for call chains separately.
       words.insert(words.end(), {"--all-user", "--user-callchains"});
     }
@@ -138,6 +167,10 @@ class PerfProfiler final : public Profiler {
   std::filesystem::path data_;
   std::filesystem::path log_;
   std::filesystem::path script_;
+  std::chrono::nanoseconds interval_;
+  bool follows_switches_;
+  std::chrono::steady_clock::time_point started_;
+  std::chrono::nanoseconds window_{0};
   bool kernel_ = try_sampling(Sampled::kKernelToo) == 0;
   FileDescriptor control_;
   std::optional<cluster::Process> perf_;
@@ -165,7 +198,10 @@ Result<void> check_perf() {
 
 Result<std::unique_ptr<Profiler>> attach_perf(const ProfilerOptions& options) {
   TRY(check_perf());
-  auto profiler = std::make_unique<PerfProfiler>(options.scratch);
+  if (options.is_wall_clock && try_sampling(Sampled::kKernelToo) != 0) {
+    return Error::unsupported("context switches need kernel.perf_event_paranoid=1");
+  }
+  auto profiler = std::make_unique<PerfProfiler>(options);
   TRY(profiler->attach(options));
   return std::unique_ptr<Profiler>(std::move(profiler));
 }

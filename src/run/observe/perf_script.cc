@@ -67,30 +67,32 @@ std::optional<ScriptFrame> script_frame(std::string_view line) {
                      .path = std::string(line.substr(path_at + 2, line.size() - path_at - 3))};
 }
 
-/// Hands out the frames of each sample, the innermost first, from the start of the stream.
-void read_samples(std::istream& script,
-                  const std::function<void(const std::vector<ScriptFrame>&)>& take) {
+/// Hands out each line that is no frame with the frames that follow it, the innermost first, from
+/// the start of the stream.
+void read_samples(
+    std::istream& script,
+    const std::function<void(const std::string&, const std::vector<ScriptFrame>&)>& take) {
   script.clear();
   script.seekg(0);
+  std::string heading;
   std::vector<ScriptFrame> frames;
-  for (std::string line; script.good();) {
-    auto frame = std::getline(script, line) ? script_frame(line) : std::nullopt;
-    const bool is_frame = frame.has_value();
-    if (frame) {
+  for (std::string line; std::getline(script, line);) {
+    if (auto frame = script_frame(line)) {
       frames.push_back(*std::move(frame));
-    }
-    if (!frames.empty() && (!is_frame || !script.good())) {
-      take(frames);
+    } else {
+      take(heading, frames);
+      heading = line;
       frames.clear();
     }
   }
+  take(heading, frames);
 }
 
 /// The symbols of each stripped program, by its path.
 std::map<std::string, GoSymbols> find_go_symbols(std::istream& script) {
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> outermost;
-  read_samples(script, [&](const std::vector<ScriptFrame>& frames) {
-    if (frames.back().symbol.empty()) {
+  read_samples(script, [&](const std::string& /*line*/, const std::vector<ScriptFrame>& frames) {
+    if (!frames.empty() && frames.back().symbol.empty()) {
       ++outermost[frames.back().path][frames.back().address];
     }
   });
@@ -119,10 +121,11 @@ std::string folded_frame(const ScriptFrame& frame, const GoSymbols& go) {
 
 }  // namespace
 
-record::FoldedStacks fold_perf_script(std::istream& script) {
+void read_perf_script(
+    std::istream& script,
+    const std::function<void(const std::string& line, const std::string& stack)>& take) {
   std::map<std::string, GoSymbols> go = find_go_symbols(script);
-  record::FoldedStacks stacks;
-  read_samples(script, [&](const std::vector<ScriptFrame>& frames) {
+  read_samples(script, [&](const std::string& line, const std::vector<ScriptFrame>& frames) {
     std::vector<std::string> names;
     for (const ScriptFrame& frame : frames) {
       std::string name = folded_frame(frame, go[frame.path]);
@@ -130,7 +133,16 @@ record::FoldedStacks fold_perf_script(std::istream& script) {
         names.push_back(std::move(name));
       }
     }
-    ++stacks[fmt::format("{}", fmt::join(names.rbegin(), names.rend(), ";"))];
+    take(line, fmt::format("{}", fmt::join(names.rbegin(), names.rend(), ";")));
+  });
+}
+
+record::FoldedStacks fold_perf_script(std::istream& script) {
+  record::FoldedStacks stacks;
+  read_perf_script(script, [&stacks](const std::string& /*line*/, const std::string& stack) {
+    if (!stack.empty()) {
+      ++stacks[stack];
+    }
   });
   return stacks;
 }

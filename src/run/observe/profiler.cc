@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "observe/goroutine_profiler.h"
 #include "observe/jvm_profiler.h"
 #include "observe/perf_profiler.h"
 
@@ -19,8 +20,19 @@ std::chrono::nanoseconds sampling_interval(std::chrono::nanoseconds window) {
 }
 
 Result<std::unique_ptr<Profiler>> attach_profiler(const ProfilerOptions& options) {
+  if (auto profiler = options.is_wall_clock ? attach_to_goroutines(options) : nullptr) {
+    return profiler;
+  }
   const auto jvm = std::ranges::find_if(options.processes, is_jvm);
   return jvm == options.processes.end() ? attach_perf(options) : attach_to_jvm(*jvm, options);
+}
+
+record::FoldedStacks as_samples(record::FoldedStacks stacks, std::chrono::nanoseconds interval) {
+  const auto interval_ns = static_cast<std::uint64_t>(interval.count());
+  for (auto& [stack, weight] : stacks) {
+    weight = std::max<std::uint64_t>(1, (weight + interval_ns / 2) / interval_ns);
+  }
+  return stacks;
 }
 
 std::string missing_symbols(const record::FoldedStacks& stacks) {

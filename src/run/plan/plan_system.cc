@@ -88,6 +88,7 @@ Result<void> plan_described(Options& options, const Descriptor& system, const Pl
   plan.status_protocol = system.status_protocol();
   plan.status_port_offset = system.status_port_offset();
   plan.log_patterns = system.log_patterns;
+  plan.components = system.components;
   plan.metrics = system.metrics;
   // Where the leader cannot be moved, any will do among nodes that are equally near.
   if (system.leader_find == Descriptor::LeaderControl::kNone ||

@@ -2,14 +2,18 @@
 #include "experiment/random/follow_up.h"
 
 #include <algorithm>
+#include <tuple>
+
+#include "experiment/random/shorter_rounds.h"
 
 namespace raftperf::experiment {
 namespace {
 
 constexpr std::uint64_t kRepeats = 4;
 
-std::size_t parts_of(const RandomRound& round) {
-  return round.kinds().size() + round.variations.size();
+auto size_of(const RandomRound& round) {
+  return std::tuple(round.kinds().size() + round.variations.size(), round.faults().size(),
+                    length_of(round));
 }
 
 }  // namespace
@@ -18,7 +22,9 @@ FollowUp::FollowUp(const RandomRound& failed, int episode, const RoundConfig& co
     : config_(&config), failed_(failed), smallest_(failed) {
   // A membership change depends on the episodes before it.
   if (episode > 0 && failed.pairs.size() > 1 && failed.pairs[1].condition) {
-    focused_ = failed.only_episode(episode);
+    single_ = focused_ = failed.only_episode(episode);
+    single_->episodes.resize(1);
+    enqueue(*single_, 2);  // It takes little time, and so would all later tries.
   }
   enqueue_repeats();
 }
@@ -57,10 +63,15 @@ bool FollowUp::count(const RandomRound& round, bool is_hit) {
   if (is_hit && (phase_ == Phase::kDropEach || phase_ == Phase::kDropAll) && round != base_) {
     std::erase(queue_, round);
   }
-  if (!is_hit || parts_of(round) >= parts_of(smallest_)) {
+  if (!is_hit || size_of(round) >= size_of(smallest_)) {
     return false;
   }
   smallest_ = round;
+  if (phase_ == Phase::kShorten) {
+    queue_.clear();
+  } else if (phase_ == Phase::kRepeat && round == single_) {
+    queue_.assign(kRepeats - std::min(kRepeats, rate.tries), round);
+  }
   return true;
 }
 
@@ -121,8 +132,14 @@ void FollowUp::advance() {
   } else if (phase_ == Phase::kDropEach) {
     phase_ = Phase::kDropAll;
     const RandomRound fewest = without_spare_parts();
-    enqueue(fewest, parts_of(fewest) < parts_of(smallest_) ? tries_per_drop_ : 0);
-  } else if (phase_ == Phase::kDropAll) {
+    enqueue(fewest, size_of(fewest) < size_of(smallest_) ? tries_per_drop_ : 0);
+  } else if (phase_ == Phase::kDropAll || (phase_ == Phase::kShorten && shortened_ != smallest_)) {
+    phase_ = Phase::kShorten;
+    shortened_ = smallest_;
+    for (const RandomRound& shorter : shorter_rounds(smallest_, *config_)) {
+      enqueue(shorter, tries_per_drop_);
+    }
+  } else if (phase_ == Phase::kShorten) {
     phase_ = Phase::kRateSmallest;
     enqueue(smallest_, kRepeats - std::min(kRepeats, rate.tries));
   } else {

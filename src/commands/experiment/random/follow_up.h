@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What is tried after a round has failed: it is repeated to measure how often it fails, and then
-// reduced to the settings and the kinds of fault that the failure needs.
+// reduced to the settings, the faults and the time that the failure needs.
 #pragma once
 
 #include <cstdint>
@@ -40,12 +40,13 @@ class FollowUp {
   [[nodiscard]] std::vector<std::string> needed() const;
 
  private:
-  /// kRepeat -> kRepeatRare? -> kDropEach -> kDropAll -> kRateSmallest -> kDone
+  /// kRepeat -> kRepeatRare? -> kDropEach -> kDropAll -> kShorten... -> kRateSmallest -> kDone
   enum class Phase : std::uint8_t {
     kRepeat,
     kRepeatRare,
     kDropEach,
     kDropAll,
+    kShorten,
     kRateSmallest,
     kDone
   };
@@ -59,7 +60,9 @@ class FollowUp {
 
   const RoundConfig* config_;
   RandomRound failed_;
-  std::optional<RandomRound> focused_;  ///< Only the episode that failed.
+  std::optional<RandomRound> focused_;    ///< Only the episode that failed, many times.
+  std::optional<RandomRound> single_;     ///< That episode, once.
+  std::optional<RandomRound> shortened_;  ///< The round of which shorter ones were last tried.
   RandomRound smallest_;
   /// The round from which parts are dropped; set from kDropEach on.
   std::optional<RandomRound> base_;

@@ -23,6 +23,18 @@ constexpr std::uint64_t kTriesAloneMax = 3;
 // Repetitions get at most this part of the time, and those that run alone at most half of that.
 constexpr int kTimePerRepeating = 3;
 
+std::string settings_of(const run::Plan& plan) {
+  std::string settings;
+  for (const record::OptionRecord& option : plan.options) {
+    if (option.name == "set") {
+      settings.insert(0, option.value);
+    } else if (option.name == "server_flags" && !option.value.empty()) {
+      settings += " " + option.value;
+    }
+  }
+  return settings;
+}
+
 class RandomChaos {
  public:
   RandomChaos(RandomPlan plan, load::Duration within, std::filesystem::path out,
@@ -254,9 +266,9 @@ class RandomChaos {
 
   /// Keeps the run if it shows something new, or shows it with less.
   void take_failure(const Job& job, const run::SessionResult& result, load::Duration took) {
-    const FailedRun run{.round = job.round, .folder = result.folder};
+    FailedRun run{.round = job.round, .folder = result.folder, .settings = settings_of(job.plan)};
+    std::optional<conclude::Statement> hit;
     const auto knobs = cluster::resolve_knobs(job.plan.servers.value(), job.plan.start.knobs);
-    bool is_hit = false;
     for (const Symptom& symptom :
          symptoms_of(result.record, knobs ? *knobs : job.plan.start.knobs, plan_.defects)) {
       auto known = std::ranges::find_if(
@@ -264,10 +276,11 @@ class RandomChaos {
       Case& same = known != cases_.end() ? *known : open_case(symptom, job, run, took);
       same.found.count += job.repeats == nullptr ? 1 : 0;
       same.found.status = std::min(same.found.status, status_of(symptom, job, result.record));
-      is_hit = is_hit || &same == job.repeats;
+      hit = &same == job.repeats ? symptom.statement : hit;
     }
     std::vector<std::filesystem::path> spare{run.folder};
-    if (job.repeats != nullptr && job.repeats->follow_up.count(job.round, is_hit)) {
+    if (job.repeats != nullptr && job.repeats->follow_up.count(job.round, hit.has_value())) {
+      run.statement = hit;
       if (const auto larger = std::exchange(job.repeats->found.reduced, run)) {
         spare.push_back(larger->folder);
       }

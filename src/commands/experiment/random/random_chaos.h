@@ -22,6 +22,9 @@ struct FailedRun {
   RandomRound round;
   std::filesystem::path folder;
   HitRate rate{};  ///< How often the repetitions of its round failed.
+  std::optional<conclude::Statement> statement{};  ///< Its own, if it is not the first run.
+  /// The knobs that differed from their defaults, and the server's flags, without credentials.
+  std::string settings{};
 };
 
 /// One of the distinct failures that the rounds have shown.

@@ -184,6 +184,24 @@ TEST_F(RandomHunt, ReducesAnIntermittentFailureToTheKindsAndSettingsThatItNeeds)
   }
 }
 
+TEST_F(RandomHunt, ReducesToOneShortFaultAndDescribesThatRun) {
+  ASSERT_TRUE(plan_.flags.give("set", "pre_vote=off"));
+  for (plan_.seed = 0; plan_.seed < 4; ++plan_.seed) {
+    const RandomOutcome outcome = hunt(2h, [](const std::string& schedule, record::RunRecord& run) {
+      if (has(schedule, "kill-leader")) {
+        crash(run, "panic: planted");
+        run.failures.back().detail =
+            fmt::format("{} entries", std::ranges::count(schedule, ',') + 1);
+      }
+    });
+    const RandomRound& round = outcome.findings.at(0).smallest().round;
+    ASSERT_EQ(round.faults().size(), 2U);  // With its recovery.
+    EXPECT_LE(round.episodes[0].faults[0].at + round.episodes[0].faults[0].length, 300);
+    const std::string text = text_of(outcome);
+    EXPECT_TRUE(has(text, ": 2 entries.") && has(text, "with pre_vote=off")) << text;
+  }
+}
+
 TEST_F(RandomHunt, GoesOnAfterAKnownDefectAndLeadsWithWhatIsNew) {
   plan_.defects["gap"] = {.title = "upstream #7", .log = "gap in the log"};
   int runs = 0;

@@ -407,6 +407,8 @@ Result<RandomPlan> plan_random(const std::string& system, const Options& flags,
     TRY(plan.flags.give("durability", "memory"));  // A disk may be too slow for fast elections.
   }
   plan.has_uniform_profile = servers.profiles.contains("uniform");
+  plan.config.sees_snapshots = servers.log_patterns.contains("snapshot_installed") ||
+                               !servers.metrics.snapshots_installed.empty();
   plan.has_store_by_flags = base.profile == "kv";
   plan.config.has_store = !flags.given("profile") && servers.profiles.contains("kv");
   plan.config.reads_only_from_store =

@@ -13,6 +13,7 @@
 #include "experiment/random/idle_round.h"
 #include "host/shell_text.h"
 #include "record/environment.h"
+#include "record/secrets.h"
 #include "record/sweep_row.h"
 #include "report/printed.h"
 #include "report/wrapping.h"
@@ -112,9 +113,13 @@ std::string round_text(const RandomFinding& found) {
   return fmt::format("{}round {}", found.is_of_repetition ? "a repetition of " : "", found.number);
 }
 
+const conclude::Statement& statement_in(const FailedRun& failed, const RandomFinding& found) {
+  return failed.statement ? *failed.statement : found.symptom.statement;
+}
+
 /// The first finding is told in full. The others only decide the exit status.
 conclude::Statement statement_on(const std::string& title, const RandomFinding& found, bool leads) {
-  conclude::Statement statement = found.symptom.statement;
+  conclude::Statement statement = statement_in(found.smallest(), found);
   const std::string known =
       found.symptom.known.empty() ? "" : fmt::format(" (known: {})", found.symptom.known);
   if (found.status == Status::kUndecided) {
@@ -215,8 +220,14 @@ std::string settings_text(const RandomPlan& plan, const RandomFinding& found) {
     parts.push_back(
         fmt::format("may {}need {}", parts.empty() ? "" : "also ", plan.settings_text(others)));
   }
-  return parts.empty() ? "occurs without changing any setting"
-                       : printable_text(fmt::to_string(fmt::join(parts, "; ")));
+  return printable_text(fmt::to_string(fmt::join(parts, "; ")));
+}
+
+/// Empty unless the schedule is short enough to read.
+std::string faults_text(const RandomRound& round) {
+  constexpr std::size_t kEntriesMax = 4;
+  const std::vector<std::string> entries = round.faults();
+  return entries.size() > kEntriesMax ? "" : fmt::to_string(fmt::join(entries, ", "));
 }
 
 report::Blocks finding_blocks(const RandomPlan& plan, const RandomFinding& found, bool leads) {
@@ -231,12 +242,16 @@ report::Blocks finding_blocks(const RandomPlan& plan, const RandomFinding& found
     return report::fields("known:", {fmt::format("{}, {}", symptom.known, count)}) +
            repeat_block(found.first);
   }
-  const auto& proof = symptom.statement.evidence;
+  const conclude::Statement& statement = statement_in(found.smallest(), found);
+  const auto& proof = statement.evidence;
   return report::fields(
              label,
-             {fmt::format("{}{}{}", count, leads ? "" : ": ", leads ? "" : symptom.statement.text),
+             {fmt::format("{}{}{}", count, leads ? "" : ": ", leads ? "" : statement.text),
               leads || proof.empty() ? "" : printable_text(proof.front().substr(0, kQuoteMax)),
-              found.smallest().round.text(), settings_text(plan, found), rate_text(found)}) +
+              found.smallest().round.text(), faults_text(found.smallest().round),
+              found.smallest().settings.empty() ? ""
+                                                : "with " + spaced_list(found.smallest().settings),
+              settings_text(plan, found), rate_text(found)}) +
          repeat_block(found.smallest());
 }
 
@@ -278,12 +293,13 @@ report::Blocks remark_blocks(const RandomOutcome& outcome) {
 }
 
 record::Json failed_run_json(const RandomFinding& found, const FailedRun& failed) {
-  const conclude::Statement& statement = found.symptom.statement;
+  const conclude::Statement& statement = statement_in(failed, found);
   return {{"code", statement.code},
           {"detail", statement.text},
           {"proof", statement.evidence},
           {"faults", failed.round.kinds()},
           {"variations", failed.round.variations},
+          {"settings", failed.settings},
           {"folder", failed.folder.string()},
           {"repeat", repeat_command(failed)},
           {"tries", failed.rate.tries},
@@ -311,7 +327,9 @@ record::Json finding_json(const RandomFinding& found) {
 report::Blocks random_configuration(const RandomPlan& plan,
                                     const std::vector<std::string>& left_out) {
   return report::field("seed", {std::to_string(plan.seed)}) +
-         report::fields("settings", {spaced_list(run::to_text(plan.fast_elections))}) +
+         report::fields("settings",
+                        {spaced_list(run::to_text(plan.fast_elections)),
+                         spaced_list(record::redact_settings(plan.flags.text("set")))}) +
          report::fields("left out", left_out);
 }
 
@@ -324,7 +342,7 @@ report::Document random_document(const RandomPlan& plan, const RandomOutcome& ou
     blocks += report::field("report",
                             {(outcome.findings.front().smallest().folder / "report.html").string() +
                              ", beside the nodes' logs"});
-    blocks += random_configuration(plan, {});
+    blocks += report::field("seed", {std::to_string(plan.seed)});
   } else {
     blocks += random_configuration(plan, outcome.left_out);
     blocks +=

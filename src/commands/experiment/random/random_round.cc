@@ -13,6 +13,7 @@
 #include "base/units.h"
 #include "experiment/random/dense_faults.h"
 #include "experiment/random/idle_round.h"
+#include "experiment/random/triggered_faults.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -94,7 +95,7 @@ FaultTypes draw_settings(const RoundConfig& config, const RoundType& round_type,
 
 void draw_load(const RoundConfig& config, const RoundType& round_type, RandomRound& round,
                SeededRandom& random) {
-  // An episode ends with a write, which a cluster that is nearly idle or saturated would delay.
+  // An episode ends with a write, which a saturated cluster would delay.
   constexpr std::array<std::uint32_t, 4> kEpisodeRates{400, 400, 1000, 2000};
   constexpr std::array<std::uint32_t, 10> kRates{20, 20, 200, 200, 400, 400, 1000, 2000, 5000, 0};
   constexpr std::uint32_t kHistoryClients = 16;  // More would make a history too long to check.
@@ -268,6 +269,12 @@ RandomRound draw_round(const RoundConfig& config, std::uint64_t seed, std::uint6
     const bool has_snapshots = contains(round.variations, kFrequentSnapshots);
     round.episodes =
         draw_episodes(round.pairs, possible, paced, {round.nodes, has_snapshots}, random);
+    if (candidates.front().event->rounds != fault::Rounds::kMembers) {
+      add_triggered_faults(is_of_storage ? possible : general, paced, round, random);
+      // A further write can repair what a fault has broken, so some rounds are nearly idle.
+      constexpr std::uint32_t kNearlyIdleRate = 10;
+      round.rate = !has_reads && random.one_in(4) ? kNearlyIdleRate : round.rate;
+    }
     return round;
   }
   const FaultTypes kinds = is_of_storage ? draw_storage_kinds(storage, general, round_index, random)

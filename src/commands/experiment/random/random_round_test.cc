@@ -6,6 +6,7 @@
 
 #include <set>
 
+#include "experiment/random/shorter_rounds.h"
 #include "fault/schedule.h"
 
 namespace raftperf::experiment {
@@ -33,8 +34,10 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
        {config_with(100ms, 10s), config_with(10ms, 1h), config_with(1s, 10s)}) {
     for (std::uint64_t seed = 0; seed < 200; ++seed) {
       const RandomRound drawn = draw_round(config, seed, 1 + seed % 16);
-      for (const RandomRound& round :
-           {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)}) {
+      std::vector<RandomRound> rounds = shorter_rounds(drawn, config);
+      rounds.insert(rounds.end(),
+                    {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)});
+      for (const RandomRound& round : rounds) {
         const auto schedule = fault::parse_schedule(fmt::to_string(fmt::join(round.faults(), ",")));
         ASSERT_TRUE(schedule) << schedule.error();
         const auto valid = check_schedule(*schedule, 3 * config.window, round.nodes);
@@ -42,6 +45,23 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
       }
     }
   }
+}
+
+TEST(RandomRounds, AwaitEachEventAndAreSometimesNearlyIdle) {
+  RoundConfig config = config_with(100ms, 10s);
+  config.sees_snapshots = true;
+  config.variations[kFrequentSnapshots] = {};
+  std::set<fault::Trigger> triggers;
+  bool has_idle_episodes = false;
+  for (std::uint64_t number = 1; number <= 100; ++number) {
+    const RandomRound round = draw_round(config, 1, number);
+    has_idle_episodes = has_idle_episodes || (!round.pairs.empty() && round.rate <= 10);
+    for (const fault::Fault& each : schedule_of(round)) {
+      triggers.insert(each.trigger);
+    }
+  }
+  EXPECT_EQ(triggers.size(), 4U);
+  EXPECT_TRUE(has_idle_episodes);
 }
 
 TEST(RandomRounds, CanBeDrawnFromAnySingleFault) {

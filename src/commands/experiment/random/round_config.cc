@@ -32,7 +32,8 @@ FaultType::FaultType(const char* name) {
 }
 
 std::string DrawnFault::text() const {
-  return fmt::format("{}{}{}@{}ms{}", type->name, argument.empty() ? "" : ":", argument, at,
+  return fmt::format("{}{}{}@{}{}{}ms{}", type->name, argument.empty() ? "" : ":", argument,
+                     to_string(trigger), trigger == fault::Trigger::kNone ? "" : ":", at,
                      type->kind->heals ? fmt::format("+{}ms", length) : "");
 }
 

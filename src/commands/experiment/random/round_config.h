@@ -59,6 +59,7 @@ struct RoundConfig {
   std::chrono::milliseconds window{10'000};
   std::uint32_t clients_max = 1000;
   bool has_large_values = false;       ///< A round that checks every write may choose their size.
+  bool sees_snapshots = false;         ///< The nodes make known when they install one.
   bool has_store = false;              ///< A round may use profile `kv`.
   bool reads_only_from_store = false;  ///< A round with a history must use it.
   bool has_slow_timers = false;  ///< The knobs of fast elections may be `kSlowTimers` as large.
@@ -79,9 +80,10 @@ FaultTypes safe_for(const Variation& variation, FaultTypes entries);
 struct DrawnFault {
   FaultType type;
   std::string argument{};
-  std::int64_t delay = 0;   ///< The delay that it adds to a link or a disk.
-  std::int64_t at = 0;      ///< Its start, relative to that of its episode.
-  std::int64_t length = 0;  ///< Ignored if it is not removed again.
+  std::int64_t delay = 0;                          ///< The delay that it adds to a link or a disk.
+  std::int64_t at = 0;                             ///< Its start, relative to that of its episode.
+  std::int64_t length = 0;                         ///< Ignored if it is not removed again.
+  fault::Trigger trigger = fault::Trigger::kNone;  ///< With one, `at` counts from that event.
 
   [[nodiscard]] DrawnFault timed(std::int64_t start, std::int64_t duration = 0) const {
     return {type, argument, delay, start, type->kind->heals ? duration : 0};

@@ -42,11 +42,8 @@ Symptom violation_of(const record::RunRecord& record) {
   if (history && !history->stale_read.empty() &&
       record.verification.status != VerificationStatus::kFailed) {
     symptom.finding = "stale_read";
-    symptom.episode = episode_at(history->stale_read_at_s, record);
-  } else if (const auto& violations = record.verification.violations;
-             !violations.empty() && violations.front().sent_at_s) {
-    symptom.episode = episode_at(*violations.front().sent_at_s, record);
   }
+  symptom.episode = episode_at(record::failure_time_s(record), record);
   return symptom;
 }
 

@@ -9,6 +9,7 @@
 #include "conclude/statements.h"
 #include "experiment/series/runner.h"
 #include "experiment/series/stored_row.h"
+#include "host/private_evidence.h"
 #include "measure/failed_start.h"
 #include "plan/configuration.h"
 
@@ -117,6 +118,9 @@ void Runner::discard(const std::filesystem::path& folder) {
              analysis::sweep_row(other.record).failure_code() == code;
     }));
     discarded_.insert(folder);
+    for (const record::EvidenceRecord& evidence : failed->record.evidence) {
+      cluster::discard_evidence(evidence.directory);
+    }
   }
   std::error_code ignored;
   std::filesystem::remove_all(folder, ignored);

@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "cluster/cluster_probe.h"
 #include "cluster/election_count.h"
+#include "cluster/role_history.h"
 #include "drivers/status_probe.h"
 #include "events/event_log.h"
 #include "net/socket.h"
@@ -100,6 +101,8 @@ class Monitor {
   /// In the order in which they were noticed. One shorter than the timeout may be missing.
   [[nodiscard]] std::vector<Silence> silences() const;
 
+  [[nodiscard]] std::vector<RoleHistory::Entry> role_history() const;
+
   /// The leader, as soon as there is one; nothing if the time is over first.
   [[nodiscard]] std::optional<LeaderView> wait_for_leader(std::chrono::milliseconds timeout) const;
 
@@ -134,6 +137,7 @@ class Monitor {
   Endpoints addresses_;                                 // GUARDED_BY mutex_
   std::vector<NodeView> views_;                         // GUARDED_BY mutex_
   std::vector<Silence> silences_;                       // GUARDED_BY mutex_
+  RoleHistory roles_;                                   // GUARDED_BY mutex_
   LeaderView published_;                                // GUARDED_BY mutex_
   ElectionCount changes_;                               // GUARDED_BY mutex_
   std::optional<LeaderView> last_leader_;            // GUARDED_BY mutex_; the latest that was one.

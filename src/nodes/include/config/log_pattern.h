@@ -28,7 +28,7 @@ class LogPattern {
   std::shared_ptr<regex_t> compiled_;
 };
 
-/// The table `log_patterns` of a system definition: an expression for each cause of a stall.
-std::map<std::string, std::string> read_log_patterns(TomlReader& top);
+/// A table of a system definition whose values are expressions, such as `log_patterns`.
+std::map<std::string, std::string> read_patterns(TomlReader& top, const char* name);
 
 }  // namespace raftperf::cluster

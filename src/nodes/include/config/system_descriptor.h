@@ -195,6 +195,7 @@ struct SystemDescriptor {
   std::string nodes;          ///< The default of `--nodes`; empty: none.
   MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< By cause of a stall: log_pattern.h.
+  std::map<std::string, std::string> components;    ///< Expressions for the frames of a profile.
   Snapshots snapshots;
   std::vector<PayloadLimit> payload_limits{};
   Groups groups{};

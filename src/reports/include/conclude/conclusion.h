@@ -36,6 +36,8 @@ struct Conclusion {
   ExitStatus status = kDone;
   /// The status says no more than that the run is OVERLOADED or INVALID.
   bool has_only_caveats = false;
+  /// The length of the headline's first statement; 0 if the headline begins with the result.
+  std::size_t lead_size = 0;
 };
 
 /// `result` is the command's own answer in whole sentences, and may be empty.

@@ -58,6 +58,18 @@ struct Excerpt {
   std::vector<std::string> lines;
 };
 
+/// The logs of several nodes in time order. Only the page has them, and opens them at `focus_s`.
+struct MergedLog {
+  struct Line {
+    double at_s = 0;
+    int node = 0;
+    std::string text;
+  };
+  std::vector<Line> lines;
+  double focus_s = 0;
+  std::string focus_label;
+};
+
 /// A labelled line of a summary. An empty label continues the one before.
 struct Field {
   std::string label;
@@ -65,7 +77,7 @@ struct Field {
 };
 
 struct Block {
-  std::variant<Paragraph, Notes, Table, Figures, Download, Link, Excerpt, Field> content;
+  std::variant<Paragraph, Notes, Table, Figures, Download, Link, Excerpt, Field, MergedLog> content;
   std::string fold{};  ///< If not empty, the page shows this title and opens on a click.
   Detail level = Detail::kSummary;  ///< From which it is printed.
 };
@@ -121,7 +133,8 @@ struct Section {
 
 struct Document {
   std::string title;
-  std::string standfirst;  ///< The answer in one sentence; the first section is about it.
+  std::string standfirst;     ///< The answer in one sentence; the first section is about it.
+  std::size_t lead_size = 0;  ///< As `Conclusion::lead_size`.
   std::vector<std::string> evidence{};  ///< Log lines; the page has them in a section of its own.
   std::string advice{};
   std::string facts;         ///< How much was measured, and when.

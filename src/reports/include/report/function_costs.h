@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where the CPU time of profiled nodes went, and which functions take more of it after a change.
+// Where the time of profiled nodes went, and which functions take more or less of it after a
+// change.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,14 +16,21 @@
 
 namespace raftperf::report {
 
+using SamplesByCaller = std::map<std::string, std::map<std::string, std::uint64_t>>;
+
 /// Self samples by function, and then by its caller (empty if unknown). Time in the kernel, or in
 /// code without symbols, counts for the named function that called it.
-std::map<std::string, std::map<std::string, std::uint64_t>> self_samples(
-    const record::FoldedStacks& stacks);
+SamplesByCaller self_samples(const record::FoldedStacks& stacks);
 
-/// REQUIRES: the profile has a file.
-Result<record::FoldedStacks> read_stacks(const RunInput& run,
-                                         const record::FlamegraphRecord& profile);
+/// The waiting stacks of a wall-clock profile, without their outermost frame.
+record::FoldedStacks waiting_stacks(const record::FoldedStacks& wall_clock);
+
+/// Their samples by the function that waits, and then by the call in which it does. Time in a
+/// standard library counts for its caller.
+SamplesByCaller waiting_samples(const record::FoldedStacks& waiting);
+
+/// `file` is one of a `FlamegraphRecord`.
+Result<record::FoldedStacks> read_stacks(const RunInput& run, const std::string& file);
 
 /// At most `columns` long; a longer name loses its beginning.
 std::string function_text(const std::string& name, std::size_t columns);
@@ -29,19 +38,32 @@ std::string function_text(const std::string& name, std::size_t columns);
 /// The lines of a run's summary on its profiles; empty without `--flamegraph`.
 Blocks flamegraph_lines(const record::RunRecord& record);
 
-/// Self time in us per operation.
-struct FunctionGrowth {
+struct FunctionChange {
   std::string function;
-  std::string caller;  ///< The one under which it grew most; empty if unknown.
-  double a_us = 0;
-  double b_us = 0;
+  std::string context;  ///< The caller, or the waiting call, that changed most; empty if unknown.
+  double a = 0;
+  double b = 0;
+};
+
+/// CPU time is in us per operation. Waiting time is in threads, so that a thread which sleeps all
+/// the time does not change with the throughput.
+struct TimeDifference {
+  /// The amount that one sample of `a_stacks` and `b_stacks` stands for.
+  static constexpr double kSample = 1e-6;
+
+  double a = 0;  ///< The time of all functions.
+  double b = 0;
+  // The largest few changes that are beyond chance, the largest first.
+  std::vector<FunctionChange> grew{};
+  std::vector<FunctionChange> shrank{};
+  record::FoldedStacks a_stacks{};
+  record::FoldedStacks b_stacks{};
 };
 
 struct ProfileDifference {
   std::string role;
-  double a_us = 0;  ///< The self time of all functions, per operation.
-  double b_us = 0;
-  std::vector<FunctionGrowth> grew;  ///< The largest few beyond sampling error, largest first.
+  TimeDifference cpu{};
+  std::optional<TimeDifference> waiting{};  ///< None unless all runs have a wall-clock profile.
 };
 
 struct ProfileComparison {
@@ -53,6 +75,9 @@ struct ProfileComparison {
 /// `b` hold only the runs of their sides.
 ProfileComparison compare_profiles(const std::vector<analysis::ComparedPoint>& points,
                                    const std::vector<RunInput>& a, const std::vector<RunInput>& b);
+
+/// What grew and then what shrank; without rows if nothing did.
+Table changes_table(const TimeDifference& difference, bool is_waiting);
 
 /// Empty if no run was profiled; otherwise begins with a blank line.
 std::string profile_comparison_text(const ProfileComparison& comparison);

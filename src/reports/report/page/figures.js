@@ -29,6 +29,7 @@ const figures = (() => {
       case "timeline":
         return { ...base, height: data.resources ? (wide ? 270 : 210) : wide ? 190 : 150 };
       case "flamegraph":
+      case "lanes":
         return { left: 0 };
       case "ranking": {
         const names = Math.max(150, ...data.rows.map((row) => 8 + 9 * row.label.length));
@@ -52,6 +53,7 @@ const figures = (() => {
 
   function spec(figure, width) {
     if (figure.kind === "flamegraph") return flameGraph.spec(figure.data, width);
+    if (figure.kind === "lanes") return nodeLanes.spec(figure.data, width);
     const { left, right, top, bottom, height } = layout(figure, width);
     const size = { width: width - left - right, height, left, right };
     const drawn = drawers[isMultiple(figure) ? "multiples" : figure.kind](figure.data, size);
@@ -63,7 +65,7 @@ const figures = (() => {
           height, ...drawn };
   }
 
-  // A flame graph is written in Vega already.
+  // Flame graphs and lanes are written in Vega already.
   const compile = (drawn) => ("marks" in drawn ? drawn : vegaLite.compile(drawn).spec);
 
   // What a click can hide: {label, colour}; none where a chart has one line.

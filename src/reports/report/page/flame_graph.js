@@ -12,9 +12,10 @@ const flameGraph = (() => {
   const kCharacter = 5.6; // px, on average
 
   /**
-   * @typedef {[number | null, string, number]} Frame The parent's index, name and samples.
-   * @typedef {{frames: Frame[], sample_us: number}} Profile Parents precede their children.
-   *   A sample stands for `sample_us` per operation; 0 if no operation succeeded.
+   * @typedef {[number | null, string, number, number?]} Frame The parent's index, name and samples.
+   *   In a differential graph the samples are those of both sides, and A's follow.
+   * @typedef {{frames: Frame[], sample_us: number, sample_threads?: number}} Profile Parents precede their children.
+   *   A sample stands for `sample_us` per operation; 0 if no operation succeeded. In a graph of waits it stands for `sample_threads`.
    * @typedef {{id: number, parent: number | null, level: number, self: number, name: string,
    *            medium: string, short: string, fill: string, tip: string[][]}} Row A frame as it is drawn.
    */
@@ -28,6 +29,15 @@ const flameGraph = (() => {
     const hash = [...name].reduce((sum, c) => (31 * sum + c.charCodeAt(0)) % 997, 0);
     const hue = name.endsWith("_[k]") ? "series-1" : /^[[/]/.test(name) ? "quiet" : "flame";
     return `color-mix(in srgb, ${colour(hue)} ${22 + (hash % 22)}%, ${colour("paper")})`;
+  }
+
+  /**
+   * Red for what grew, blue for what shrank.
+   * @param {number} a @param {number} b @returns {string}
+   */
+  function fillOfChange(a, b) {
+    const change = (b - a) / (a + b);
+    return `color-mix(in srgb, ${colour(change > 0 ? "limit" : "series-1")} ${Math.round(55 * Math.abs(change))}%, ${colour("grid")})`;
   }
 
   /**
@@ -47,15 +57,17 @@ const flameGraph = (() => {
    * @param {Profile} profile
    * @returns {Row[]}
    */
-  function rowsOf({ frames, sample_us }) {
+  function rowsOf({ frames, sample_us, sample_threads }) {
     /** @type {Row[]} */
     const rows = [];
-    for (const [parent, frame, samples] of frames) {
+    /** @type {(samples: number) => string} */
+    const cost = (samples) => (sample_threads ? `${text.percent(samples * sample_threads)} of a thread` : `${text.micros(samples * sample_us)} per operation`);
+    for (const [parent, frame, samples, a] of frames) {
       const name = frame.replace(/_\[k]$/, "");
-      const tip = [[name, ""], ["samples", text.count(samples)],
-                   ["of all", text.percent(samples / frames[0][2])]];
-      if (sample_us > 0) tip.push(["per operation", text.micros(samples * sample_us)]);
-      rows.push({ id: rows.length, parent, name, ...shortNames(name), tip, self: samples, fill: fillOf(frame),
+      const tip = a === undefined ? [[name, ""], ["samples", text.count(samples)], ["of all", text.percent(samples / frames[0][2])]]
+                                  : [[name, ""], ["A", cost(a)], ["B", cost(samples - a)]];
+      if (a === undefined && (sample_us > 0 || sample_threads)) tip.push(["time", cost(samples)]);
+      rows.push({ id: rows.length, parent, name, ...shortNames(name), tip, self: samples, fill: a === undefined ? fillOf(frame) : fillOfChange(a, samples - a),
                   level: parent === null ? 0 : rows[parent].level + 1 });
       if (parent !== null) rows[parent].self -= samples;
     }

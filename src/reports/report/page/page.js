@@ -136,6 +136,9 @@
     tables.forEach(addTitles);
     tables.forEach(addSorting);
     await document.fonts.ready; // labels are placed by their measured width
+    for (const line of document.querySelectorAll(".log .focus")) {
+      line.parentElement.scrollTop = line.offsetTop - line.parentElement.clientHeight / 4;
+    }
     const charts = [...document.querySelectorAll(".chart")];
     charts.forEach(addKeys);
     const deferred = new Set([...document.querySelectorAll("details:not([open]) .chart")].slice(kFoldedMax));

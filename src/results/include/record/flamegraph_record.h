@@ -3,10 +3,16 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace raftperf::record {
 
-/// The CPU profile of one node over the measurement window.
+struct ComponentRecord {
+  std::string name;  ///< library, log, transport, adapter, runtime, kernel or other.
+  std::uint64_t samples = 0;
+};
+
+/// The profiles of one node over the measurement window.
 struct FlamegraphRecord {
   std::string role;  ///< At the start of the window: leader, follower, or node if it is not known.
   int node = 0;
@@ -14,8 +20,13 @@ struct FlamegraphRecord {
   std::string tool;        ///< perf or async-profiler.
   double interval_us = 0;  ///< The CPU time that one sample stands for.
   std::uint64_t samples = 0;
-  bool kernel = true;  ///< Whether time in the kernel was sampled.
-  std::string note{};  ///< Why there is no file, or what the profile lacks.
+  bool kernel = true;                         ///< Whether time in the kernel was sampled.
+  std::string note{};                         ///< Why there is no file, or what the profile lacks.
+  std::vector<ComponentRecord> components{};  ///< Empty if the definition has no `[components]`.
+  /// The wall-clock profile, whose samples also stand for `interval_us`; empty if there is none.
+  std::string wall_file{};
+  std::string wall_tool{};
+  std::string wall_note{};  ///< Why there is no such file.
 };
 
 }  // namespace raftperf::record

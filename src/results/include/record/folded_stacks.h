@@ -19,6 +19,10 @@ namespace raftperf::record {
 using FoldedStacks = std::map<std::string, std::uint64_t>;
 
 inline constexpr std::string_view kKernelSuffix = "_[k]";
+/// The outermost frames of a wall-clock profile. A waiting stack ends with the call that waits.
+inline constexpr std::string_view kRunningFrame = "[running]";
+inline constexpr std::string_view kWaitingFrame = "[waiting]";
+inline constexpr std::string_view kIdleFrame = "[idle]";
 inline constexpr std::size_t kFoldedBytesMax = 2U << 20U;
 
 /// Views into `stack`, the outermost first.

@@ -16,6 +16,7 @@
 #include "metrics/judgement.h"
 #include "metrics/summary.h"
 #include "record/cost_record.h"
+#include "record/evidence_record.h"
 #include "record/fault_record.h"
 #include "record/flamegraph_record.h"
 #include "record/groups_record.h"
@@ -221,6 +222,7 @@ struct WriteViolationRecord {
   /// it.
   std::optional<double> sent_at_s{};
   std::string nearest_fault{};  ///< "0.05 s before stop-leader (node1)"; empty if there is none.
+  std::vector<OperationSpan> spans{};  ///< When the first runs of the writes were sent.
 };
 
 struct VerificationRecord {
@@ -295,6 +297,7 @@ struct LinearizabilityRecord {
   std::string visualization;         ///< A file in the run's directory; empty if there is none.
   std::string stale_read{};          ///< The violation in words, if it is one of a read alone.
   double stale_read_at_s = 0;
+  std::vector<OperationSpan> spans{};  ///< The operations of `witness`.
 };
 
 /// The closed-loop phase of `--warmup auto`.
@@ -377,6 +380,7 @@ struct RunRecord {
   std::optional<LinearizabilityRecord> linearizability;
   std::vector<FaultRecord> faults;           ///< In time order.
   std::vector<FailureRecord> failures;       ///< In time order.
+  std::vector<EvidenceRecord> evidence{};    ///< Empty unless the run failed.
   std::optional<LatencyRecord> undisturbed;  ///< With faults: the response apart from them.
   /// All faults were planned for the whole window, so its latency compares with that of its like.
   bool fault_is_condition = false;

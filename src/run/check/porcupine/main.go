@@ -28,6 +28,15 @@ type report struct {
 	StaleRead  string   `json:"stale_read,omitempty"`
 	StaleAt    float64  `json:"stale_read_at_s,omitempty"`
 	Visualized bool     `json:"visualized"`
+	Spans      []span   `json:"spans,omitempty"`
+}
+
+// span is an operation of the witness, for a chart.
+type span struct {
+	From float64 `json:"from_s"`
+	To   float64 `json:"to_s"`
+	Node int     `json:"node"`
+	Text string  `json:"text"`
 }
 
 // The values of -model, which are those of raftperf's --check.
@@ -60,6 +69,7 @@ func judgeBy(h *history, m model, deadline time.Time, page string) report {
 		r.StaleRead, r.StaleAt = staleRead(steps)
 		for _, s := range witness(steps) {
 			r.Witness = append(r.Witness, s.String())
+			r.Spans = append(r.Spans, s.span())
 		}
 		if page != "" {
 			err := visualize(steps, page)

@@ -80,6 +80,14 @@ func (e entry) describe() string {
 	}[e.kind])
 }
 
+func (e entry) span() span {
+	end := e.ret
+	if e.unknown {
+		end = e.call
+	}
+	return span{time.Duration(e.call).Seconds(), time.Duration(end).Seconds(), int(e.node), e.describe()}
+}
+
 func (e entry) String() string {
 	end := fmt.Sprintf("to %.6f s", time.Duration(e.ret).Seconds())
 	if e.unknown {

@@ -26,6 +26,12 @@ enum class Target : std::uint8_t {
   kNode,     ///< The node that the argument names.
 };
 
+/// An event that a fault awaits in place of a time.
+enum class Trigger : std::uint8_t { kNone, kNewLeader, kRestart, kSnapshot };
+
+/// As after '@': "new-leader". Empty for `kNone`.
+std::string_view to_string(Trigger trigger);
+
 /// One entry of --fault.
 struct Fault {
   std::string text;
@@ -37,6 +43,8 @@ struct Fault {
   int episode = 0;
   /// The limit of the `recover` that ends its episode; none if none does.
   std::optional<std::chrono::nanoseconds> recovers_within{};
+  Trigger trigger = Trigger::kNone;  ///< With one, `at` is 0.
+  std::chrono::nanoseconds after_trigger{0};
 
   /// As `FaultRecord::episode`.
   [[nodiscard]] int episode_number() const { return recovers_within ? episode + 1 : 0; }
@@ -57,7 +65,7 @@ inline constexpr std::size_t kFaultsMax = 100;
 inline constexpr std::string_view kRecover = "recover";
 
 /// Reads a comma-separated list of NAME[:ARGUMENT]@WHEN[+LENGTH] and recover[:LIMIT], and sorts it
-/// by episode and time. "" is empty.
+/// by episode and time. WHEN is a time, or TRIGGER[:DELAY]. "" is empty.
 Result<Schedule> parse_schedule(std::string_view text);
 
 /// Whether there are faults, and all are in force from the start of the window to its end.

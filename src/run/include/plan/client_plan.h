@@ -70,6 +70,7 @@ struct ClientPlan {
   int status_port_offset = 0;             ///< SystemDescriptor::status_port_offset.
   cluster::MetricsSource metrics;
   std::map<std::string, std::string> log_patterns;  ///< SystemDescriptor::log_patterns.
+  std::map<std::string, std::string> components;    ///< SystemDescriptor::components.
   std::string profile;
   bool reads_may_be_stale = false;             ///< Follows from the profile's `consistency`.
   std::string durability;                      ///< As recorded.

@@ -8,6 +8,7 @@
 #include "base/files.h"
 #include "base/prefixed.h"
 #include "host/job.h"
+#include "observe/stack_classes.h"
 
 namespace raftperf::run {
 
@@ -25,6 +26,9 @@ void FlamegraphHook::window_started() {
   started_ = true;
   for (const Profiled& each : profiled_) {
     each.profiler->start();
+    if (each.wall_clock) {
+      each.wall_clock->start();
+    }
   }
 }
 
@@ -32,6 +36,9 @@ void FlamegraphHook::window_ended() {
   if (started_ && !std::exchange(stopped_, true)) {
     for (const Profiled& each : profiled_) {
       each.profiler->stop();
+      if (each.wall_clock) {
+        each.wall_clock->stop();
+      }
     }
   }
 }
@@ -61,7 +68,7 @@ Result<void> FlamegraphHook::attach(const char* role, int node) {
   }
   TRY_ASSIGN(auto made, prefixed(prefix, TemporaryDirectory::create("raftperf-profile-")));
   const std::string folder = scratch_.emplace_back(std::move(made)).path();
-  const observe::ProfilerOptions options{
+  observe::ProfilerOptions options{
       .processes = cluster::find_members(program->identity()),
       .interval = observe::sampling_interval(context_.load.schedule.measure),
       .scratch = folder,
@@ -76,7 +83,14 @@ Result<void> FlamegraphHook::attach(const char* role, int node) {
                                      .tool = std::string((*profiler)->tool()),
                                      .interval_us = interval.count(),
                                      .kernel = (*profiler)->samples_kernel()};
-  profiled_.push_back({.record = std::move(described), .profiler = *std::move(profiler)});
+  TRY_ASSIGN(auto other, prefixed(prefix, TemporaryDirectory::create("raftperf-profile-")));
+  options.scratch = scratch_.emplace_back(std::move(other)).path();
+  options.is_wall_clock = true;
+  auto wall_clock = observe::attach_profiler(options);
+  described.wall_note = wall_clock ? "" : wall_clock.error();
+  profiled_.push_back({.record = std::move(described),
+                       .profiler = *std::move(profiler),
+                       .wall_clock = wall_clock ? *std::move(wall_clock) : nullptr});
   return {};
 }
 
@@ -87,6 +101,27 @@ Result<void> FlamegraphHook::save(Profiled& each) const {
   each.record.file = file;
   each.record.samples = record::total_samples(stacks);
   each.record.note = observe::missing_symbols(stacks);
+  each.record.components = observe::by_component(stacks, context_.plan.components);
+  if (const auto saved = each.wall_clock ? save_wall_clock(each, stacks) : Result<void>(); !saved) {
+    each.record.wall_note = saved.error();
+  }
+  return {};
+}
+
+Result<void> FlamegraphHook::save_wall_clock(Profiled& each,
+                                             const record::FoldedStacks& on_cpu) const {
+  TRY_ASSIGN(const record::FoldedStacks sampled, each.wall_clock->finish());
+  record::FoldedStacks stacks =
+      observe::by_thread_state(sampled, each.wall_clock->has_only_waits());
+  if (each.wall_clock->has_only_waits()) {
+    for (const auto& [stack, samples] : on_cpu) {
+      stacks[fmt::format("{};{}", record::kRunningFrame, stack)] = samples;
+    }
+  }
+  const std::string file = fmt::format("wall-clock-{}.folded", each.record.role);
+  TRY(write_file(context_.folder / file, record::folded_text(std::move(stacks))));
+  each.record.wall_file = file;
+  each.record.wall_tool = each.wall_clock->tool();
   return {};
 }
 

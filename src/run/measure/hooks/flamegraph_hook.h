@@ -24,10 +24,12 @@ class FlamegraphHook final : public Hook {
   struct Profiled {
     record::FlamegraphRecord record;
     std::unique_ptr<observe::Profiler> profiler;
+    std::unique_ptr<observe::Profiler> wall_clock;  ///< Null if the record says why there is none.
   };
 
   Result<void> attach(const char* role, int node);
   Result<void> save(Profiled& each) const;
+  Result<void> save_wall_clock(Profiled& each, const record::FoldedStacks& on_cpu) const;
 
   const SessionContext& context_;
   std::vector<TemporaryDirectory> scratch_;

@@ -26,18 +26,6 @@ std::optional<double> mean_over(const Nodes& nodes, const ValueOf& value_of) {
   return nodes.empty() ? std::nullopt : std::optional(sum / static_cast<double>(nodes.size()));
 }
 
-std::optional<double> entries_per_sync(const record::RunRecord& run) {
-  if (!run.sync_time || run.sync_time->syncs == 0 || run.books.ok == 0 || !run.faults.empty()) {
-    return std::nullopt;
-  }
-  // The syncs were counted from the start of the warm-up on.
-  const double write_share =
-      run.writes ? static_cast<double>(run.writes->books.ok) / static_cast<double>(run.books.ok)
-                 : 1;
-  return write_share * static_cast<double>((run.books.ok + run.warmup_books.ok) * run.cost.size()) /
-         static_cast<double>(run.sync_time->syncs);
-}
-
 }  // namespace
 
 Result<cluster::Probes> GroupsHook::make_probes() const {
@@ -122,7 +110,7 @@ void GroupsHook::take_costs(const record::RunRecord& run) {
   if (const auto packets = mean_over(run.cost, &Cost::packets_per_operation)) {
     record_.packets_per_s = *packets * run.window.achieved_per_s;
   }
-  record_.entries_per_sync = entries_per_sync(run);
+  record_.entries_per_sync = mean_over(run.cost, &Cost::entries_per_sync);
 }
 
 }  // namespace raftperf::run

@@ -5,6 +5,8 @@
 
 #include <thread>
 
+#include "base/collections.h"
+
 namespace raftperf::run {
 namespace {
 
@@ -42,12 +44,30 @@ record::SyncTimeRecord SyncDelay::finish(record::SyncTimeRecord measured) {
   if (limit_) {
     measured.concurrency = context_.plan.faults.sync_concurrency;
   }
-  const auto count = count_.value().undo();
-  if (const auto held_ns = held_.value().undo(); count && held_ns && *count > 0) {
-    measured.syncs = *count;
-    measured.measured_us = static_cast<double>(*held_ns) / static_cast<double>(*count) / 1e3;
+  const auto counts = count_.value().undo_each();
+  syncs_by_node_ = counts ? *counts : syncs_by_node_;
+  const auto count =
+      sum_of<std::uint64_t>(syncs_by_node_, [](const auto& each) { return each.second; });
+  if (const auto held_ns = held_.value().undo(); held_ns && count > 0) {
+    measured.syncs = count;
+    measured.measured_us = static_cast<double>(*held_ns) / static_cast<double>(count) / 1e3;
   }
   return measured;
+}
+
+std::optional<double> SyncDelay::entries_per_sync(int node, const record::RunRecord& run) const {
+  const auto syncs = syncs_by_node_.find(node);
+  if (syncs == syncs_by_node_.end() || syncs->second == 0 || run.books.ok == 0 ||
+      !run.faults.empty() || !run.verbs.empty()) {
+    return std::nullopt;
+  }
+  // The syncs were counted from the start of the warm-up on. Reads may be entries too.
+  const bool has_only_entries = !run.writes || (run.workload && run.workload->read_mode == "log");
+  const double share = has_only_entries ? 1
+                                        : static_cast<double>(run.writes->books.ok) /
+                                              static_cast<double>(run.books.ok);
+  return share * static_cast<double>(run.books.ok + run.warmup_books.ok) /
+         static_cast<double>(syncs->second);
 }
 
 bool have_syncs_escaped(const ClientPlan& plan, const load::Summary& summary) {

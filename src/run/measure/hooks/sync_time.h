@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 
 #include "fault/supervised_fault.h"
 #include "measure/session_context.h"
@@ -31,12 +32,18 @@ class SyncDelay {
   /// Completes `measured`, and returns it. REQUIRES: `start` has succeeded.
   record::SyncTimeRecord finish(record::SyncTimeRecord measured);
 
+  /// The load's entries over all of the node's syncs. Unknown with faults, since a node may then
+  /// miss entries. REQUIRES: `finish` was called.
+  [[nodiscard]] std::optional<double> entries_per_sync(int node,
+                                                       const record::RunRecord& run) const;
+
  private:
   const SessionContext& context_;
   std::optional<fault::SupervisedFault> delay_;
   std::optional<fault::SupervisedFault> limit_;
   std::optional<fault::SupervisedFault> count_;
   std::optional<fault::SupervisedFault> held_;
+  std::map<int, std::uint64_t> syncs_by_node_;
 };
 
 }  // namespace raftperf::run
