@@ -50,6 +50,7 @@ durability.default = "no-log"
 durability.no-log = { data_dir = "tmpfs", forgets_log = true }
 profiles.native.operation = "append"
 elections.timeout = "100ms"
+start.environment.DB_PASSWORD = "hunter2"
 )";
   const Ended found = run(hunt("./lossy.toml") + Words{"--cluster-size", "1", "--measure", "2s",
                                                        "--rate", "200", "--within", "0s"});
@@ -59,6 +60,8 @@ elections.timeout = "100ms"
   EXPECT_LE(line_count(found.out + found.err), 24) << found.out << found.err;
   EXPECT_TRUE(has(read_file(out() / "1" / "report.html"), "acknowledged writes"));
   EXPECT_TRUE(has(read_file(out() / "random.json"), "no elections.fast"));
+  const std::string copy = read_file(out() / "1/files" / here().relative_path() / "lossy.toml");
+  EXPECT_TRUE(has(copy, "DB_PASSWORD") && !has(copy, "hunter2")) << copy;
   std::filesystem::remove(here() / "lossy.toml");  // As on another machine.
   std::filesystem::rename(out() / "1", here() / "received");
   const Ended again = run({"run", "--config", "received/repeat.toml"});

@@ -26,8 +26,7 @@ bool is_core(const std::filesystem::path& file) {
 }
 
 Result<std::string> ask_gdb(const std::vector<std::string>& arguments) {
-  std::vector<std::string> command{"gdb",        "-batch", "-nx",
-                                   "-readnever", "-iex",   "set auto-load off"};
+  std::vector<std::string> command{"gdb", "-batch", "-nx", "-iex", "set auto-load off"};
   command.insert(command.end(), arguments.begin(), arguments.end());
   TRY_ASSIGN(auto result, run_command(command, {.environment = {{"DEBUGINFOD_URLS", ""}},
                                                 .timeout = std::chrono::seconds{20}}));

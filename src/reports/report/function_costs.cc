@@ -25,8 +25,7 @@ bool is_in_standard_library(std::string_view frame) {
 std::string components_text(const record::FlamegraphRecord& profile) {
   std::vector<std::string> parts;
   for (const auto& [name, samples] : profile.components) {
-    // Without the kernel's stacks, its time is left out or counts for its callers.
-    if (profile.samples > 0 && (samples > 0 || (name != "kernel" && name != "other"))) {
+    if (profile.samples > 0) {
       parts.push_back(
           fmt::format("{} {:.0f} %", name,
                       100 * static_cast<double>(samples) / static_cast<double>(profile.samples)));

@@ -126,7 +126,18 @@ void add_workload_and_faults(RunRecord& record) {
   record.faults[0].before = {2400, 0.25, 0.5};
   record.faults[0].during = {63'000, 0.125, 0.75};
   record.faults[0].nodes_with_snapshot = 2;
-  record.flamegraphs = {{"leader", 1, "leader.folded", "perf", 1001, 80, true, "no symbols"}};
+  record.flamegraphs = {{"leader",
+                         1,
+                         "leader.folded",
+                         "perf",
+                         1001,
+                         80,
+                         true,
+                         "no symbols",
+                         {{"log", 20}},
+                         "wall.folded",
+                         "perf",
+                         "cut short"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
   record.change = {"p50_us", 1, 2, 3, 4};
   record.failures = {{"node_exited", 1, 2.5, "node1 exited with status 1", {"no snapshot"}, 1, 6}};
@@ -164,7 +175,8 @@ void add_details(RunRecord& record) {
   record.verification.differing_nodes = {2};
   record.verification.lagging_nodes = {1};
   record.verification.checked_writes = 9;
-  record.verification.violations = {{"lost", {2}, 1, "7", 1.5, "0.05 s before kill-leader"}};
+  record.verification.violations = {
+      {"lost", {2}, 1, "7", 1.5, "0.05 s before kill-leader", {{1.5, 1.6, 2, "lost"}}}};
   record.undisturbed = record.response;
   record.cost.at(0).slowest_syncs = {.count = 7, .over_us = 512'000};
   record.cost.at(0).sync_p99_us = 8000;
@@ -197,6 +209,8 @@ void add_objects_and_members(RunRecord& record) {
   record.cluster.server_checksum = "0a1b2c3d";
   record.cluster.description_checksum = "4e5f6a7b";
   record.cluster.follower_lag = {{1, 73'000, 1000, 90'000}};
+  record.linearizability->spans = {{1.4, 1.5, 2, "node2: read 7"}};
+  record.evidence = {{1, "logs/node1.stack", "/state/evidence/a/b", 4096, true, {"a large file"}}};
 }
 
 RunRecord full() {
@@ -384,6 +398,8 @@ bool may_be_absent(const std::string& pointer) {
          pointer == "/cost" || pointer == "/failures/0/exit_status" ||
          pointer == "/failures/0/signal" || pointer == "/failures" || pointer == "/stalls" ||
          pointer == "/flamegraphs" || pointer == "/findings" || pointer == "/findings/0/effect" ||
+         pointer == "/evidence" || pointer.ends_with("/spans") ||
+         pointer.ends_with("/components") || pointer.starts_with("/flamegraphs/0/wall_") ||
          pointer == "/change" || pointer == "/faults/0/outcome" ||
          pointer == "/faults/0/returned" || pointer == "/faults/0/action" ||
          pointer == "/faults/0/exit_status" || pointer == "/faults/0/output" ||

@@ -13,7 +13,7 @@ namespace {
 
 struct SwitchedThread {
   std::optional<double> blocked_at_s;  ///< Set while it is off the CPU by its own choice.
-  std::string stack;                   ///< Of the switch that is under way; empty if not sampled.
+  std::string stack;                   ///< The current switch has it, if that was sampled.
   double period = 0;                   ///< The switches that this sample stands for.
   double blocked_s = 0;
   double sampled_s = 0;

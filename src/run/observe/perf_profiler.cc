@@ -134,9 +134,10 @@ class PerfProfiler final : public Profiler {
                                    fmt::format("--pid={}", fmt::join(options.processes, ",")),
                                    "--output=" + data_.string()};
     if (follows_switches_) {
-      // Threads block in the C library, which has no frame pointers.
-      words.insert(words.end(), {"--event=context-switches", "--freq=97", "--switch-events",
-                                 "--call-graph=dwarf,8192", "--mmap-pages=64",
+      // Threads block in the C library, which has no frame pointers. The period is a prime, since
+      // a thread's waits come in cycles, and one that perf adapts falls into step with them.
+      words.insert(words.end(), {"--event=context-switches", "--count=17", "--switch-events",
+                                 "--call-graph=dwarf,4096", "--mmap-pages=64",
                                  fmt::format("--max-size={}B", kSwitchBytesMax)});
     } else {
       words.insert(words.end(), {"--event=cpu-clock", "--call-graph=fp", "--mmap-pages=32",

@@ -25,26 +25,28 @@ constexpr auto kWaitingCalls = std::to_array<std::string_view>(
      // Disks
      "fsync", "Fsync", "fdatasync", "Fdatasync", "msync", "FileChannelImpl.force",
      "io_schedule_[k]"});
-constexpr auto kIdleCalls = std::to_array<std::string_view>({"runtime.gopark",
-                                                             "runtime.notetsleepg",
-                                                             "epoll_wait",
-                                                             "epoll_pwait",
-                                                             "__poll",
-                                                             "cond_wait",
-                                                             "cond_timedwait",
-                                                             "sem_wait",
-                                                             "sigwait",
-                                                             "accept",
-                                                             "Unsafe.park",
-                                                             "Object.wait",
-                                                             "Object.wait0",
-                                                             "EPoll.wait",
-                                                             "epollWait",
-                                                             "epollWait0",
-                                                             "PlatformMonitor::wait",
-                                                             "PlatformEvent::park",
-                                                             "PosixSemaphore::wait",
-                                                             "waitForReferencePendingList"});
+constexpr auto kIdleCalls =
+    std::to_array<std::string_view>({"runtime.gopark",
+                                     "runtime.notetsleepg",
+                                     "epoll_wait",
+                                     "epoll_pwait",
+                                     "__poll",
+                                     "cond_wait",
+                                     "cond_timedwait",
+                                     "sem_wait",
+                                     "sigwait",
+                                     "Net.accept",
+                                     "Unsafe.park",
+                                     "Object.wait",
+                                     "Object.wait0",
+                                     "EPoll.wait",
+                                     "epollWait",
+                                     "epollWait0",
+                                     "PlatformMonitor::wait",
+                                     "PlatformEvent::park",
+                                     "PosixSemaphore::wait",
+                                     "waitForReferencePendingList",
+                                     "HashedWheelTimer$Worker.waitForNextTick"});
 
 // The garbage collectors, compilers and schedulers of Go, a JVM, Tokio and brpc.
 constexpr const char* kRuntimeFrames =
@@ -69,10 +71,12 @@ record::FoldedStacks by_thread_state(const record::FoldedStacks& stacks, bool ar
   for (const auto& [stack, samples] : stacks) {
     std::vector<std::string_view> frames = record::frames_of(stack);
     std::string_view state = record::kRunningFrame;
-    if (const auto call = first_call_of(kWaitingCalls, frames); call != frames.end()) {
+    // The outer call decides, since a timer may await its work in a sleep.
+    const auto idle_call = first_call_of(kIdleCalls, frames);
+    if (const auto call = first_call_of(kWaitingCalls, frames); call < idle_call) {
       state = record::kWaitingFrame;
       frames.erase(call + 1, frames.end());
-    } else if (are_blocked || first_call_of(kIdleCalls, frames) != frames.end()) {
+    } else if (are_blocked || idle_call != frames.end()) {
       state = record::kIdleFrame;
       std::erase_if(frames,
                     [](std::string_view frame) { return frame.ends_with(record::kKernelSuffix); });
@@ -118,7 +122,9 @@ std::vector<record::ComponentRecord> by_component(
   std::vector<record::ComponentRecord> components;
   for (const char* name :
        {"library", "log", "transport", "adapter", "runtime", "kernel", "other"}) {
-    components.push_back({.name = name, .samples = totals[name]});
+    if (totals[name] > 0 || patterns.contains(name)) {
+      components.push_back({.name = name, .samples = totals[name]});
+    }
   }
   return components;
 }

@@ -43,8 +43,7 @@ TEST(StackClasses, TheInnermostKnownFrameOwnsASample) {
                                                           {"kernel", 4},
                                                           {"runtime", 8},
                                                           {"adapter", 16},
-                                                          {"other", 32},
-                                                          {"transport", 0}}));
+                                                          {"other", 32}}));
   EXPECT_TRUE(by_component({{"main", 1}}, {}).empty());
 }
 

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/random/server_copy.h"
 
+#include <regex>
 #include <set>
 
 #include "base/files.h"
 #include "config/server_secrets.h"
 #include "config/toml_reader.h"
+#include "record/secrets.h"
 
 namespace raftperf::experiment {
 namespace {
@@ -31,6 +33,14 @@ Result<std::vector<std::filesystem::path>> own_definitions(const std::string& sy
     next = table["extends"].value_or("");
   }
   return files;
+}
+
+std::string redacted_definition(std::string text, const run::Plan& plan) {
+  static const std::regex placeholder(R"(\{[a-z_.]+\})");  // "--token {run_token}" hides nothing.
+  for (const auto& [name, value] : record::server_settings(plan.servers.value(), {})) {
+    text = record::redact_echo(std::move(text), name, std::regex_replace(value, placeholder, ""));
+  }
+  return record::without_credentials(std::move(text), plan.load.driver.settings);
 }
 
 /// The executable if it is the user's, and what it needs from beside a definition of theirs.
@@ -67,9 +77,7 @@ Result<void> copy_server(const run::Plan& plan, const std::string& system,
     const std::filesystem::path copy = place_of_copy(file, directory);
     std::filesystem::create_directories(copy.parent_path(), error);
     TRY_ASSIGN(const std::string text, read_file(file));
-    TRY(write_file(copy, record::without_credentials(
-                             record::without_server_credentials(text, plan.servers.value(), {}),
-                             plan.load.driver.settings)));
+    TRY(write_file(copy, redacted_definition(text, plan)));
   }
   for (const std::filesystem::path& file : own_programs(plan, !definitions.empty())) {
     const std::filesystem::path copy = place_of_copy(file, directory);

@@ -17,7 +17,7 @@ namespace raftperf::observe {
 /// Bytes per node and run, apart from the lines that mark gaps and restarts.
 inline constexpr std::uint64_t kKeptLogMax = 256U << 10U;
 
-inline constexpr std::uint64_t kFailedLogMax = 4U << 20U;  ///< The same for a run that failed.
+inline constexpr std::uint64_t kFailedLogMax = 4U << 20U;  ///< The limit in a run that failed.
 
 struct LogBudget {
   std::uint64_t bytes = kKeptLogMax;

@@ -95,7 +95,10 @@ Result<void> FlamegraphHook::attach(const char* role, int node) {
 }
 
 Result<void> FlamegraphHook::save(Profiled& each) const {
-  TRY_ASSIGN(const record::FoldedStacks stacks, each.profiler->finish());
+  TRY_ASSIGN(record::FoldedStacks stacks, each.profiler->finish());
+  std::erase_if(stacks, [](const auto& stack) {  // The cost of the other profile is not the node's.
+    return stack.first.find("raftperf/wire.offerWallClock") != std::string::npos;
+  });
   const std::string file = fmt::format("flamegraph-{}.folded", each.record.role);
   TRY(write_file(context_.folder / file, record::folded_text(stacks)));
   each.record.file = file;
