@@ -50,7 +50,7 @@ durability.default = "no-log"
 durability.no-log = { data_dir = "tmpfs", forgets_log = true }
 profiles.native.operation = "append"
 elections.timeout = "100ms"
-start.environment.DB_PASSWORD = "hunter2"
+start.env.DB_PASSWORD = "hunter2"
 )";
   const Ended found = run(hunt("./lossy.toml") + Words{"--cluster-size", "1", "--measure", "2s",
                                                        "--rate", "200", "--within", "0s"});

@@ -100,8 +100,9 @@ void keep_core(const EvidenceSource& source, bool expects_core, KeptEvidence& ke
   }
   const std::filesystem::path core = collect_core(source.job);
   if (core.empty()) {
-    if (const auto allowed = allow_cores(); expects_core && !allowed) {
-      kept.left_out.push_back("its core, because " + allowed.error());
+    if (const auto allowed = allow_cores(); expects_core) {
+      kept.left_out.push_back("its core, because " +
+                              (allowed ? "the kernel wrote none" : allowed.error()));
     }
     return;
   }
@@ -137,7 +138,8 @@ KeptEvidence keep_files(const EvidenceSource& source, const std::string& name, H
   } else if (paused != nullptr) {
     paused->signal(SIGCONT);
   }
-  keep_core(source, source.has_crashed || quits, kept);
+  const bool has_quit = quits && paused->exit_status().value_or(ExitStatus()).signal_number;
+  keep_core(source, source.has_crashed || has_quit, kept);
   if (std::filesystem::remove(kept.directory, error)) {  // It was empty.
     kept.directory.clear();
     std::filesystem::remove(root / name, error);

@@ -254,7 +254,7 @@ void add_group(const Subject& subject, std::vector<Section>& sections, const cha
 /// What happened in the run and why, in place of what only several loads can show.
 std::vector<Section> single_run_sections(const Subject& subject) {
   std::vector<Section> sections =
-      sections_of(subject, {failures_section, flamegraphs_section, run_timeline_section});
+      sections_of(subject, {failures_section, run_timeline_section, flamegraphs_section});
   add_group(subject, sections, "Faults", {faults_section, linearizability_section}, {});
   for (Section& topic : run_topics(subject.inputs.runs.front().record, subject.answer.target)) {
     sections.emplace_back(std::move(topic)).group = "Result";

@@ -126,18 +126,6 @@ void add_workload_and_faults(RunRecord& record) {
   record.faults[0].before = {2400, 0.25, 0.5};
   record.faults[0].during = {63'000, 0.125, 0.75};
   record.faults[0].nodes_with_snapshot = 2;
-  record.flamegraphs = {{"leader",
-                         1,
-                         "leader.folded",
-                         "perf",
-                         1001,
-                         80,
-                         true,
-                         "no symbols",
-                         {{"log", 20}},
-                         "wall.folded",
-                         "perf",
-                         "cut short"}};
   record.findings = {{"changed", 2, 1, "us", "none", "result"}};
   record.change = {"p50_us", 1, 2, 3, 4};
   record.failures = {{"node_exited", 1, 2.5, "node1 exited with status 1", {"no snapshot"}, 1, 6}};
@@ -210,6 +198,18 @@ void add_objects_and_members(RunRecord& record) {
   record.cluster.description_checksum = "4e5f6a7b";
   record.cluster.follower_lag = {{1, 73'000, 1000, 90'000}};
   record.linearizability->spans = {{1.4, 1.5, 2, "node2: read 7"}};
+  record.flamegraphs = {{"leader",
+                         1,
+                         "leader.folded",
+                         "perf",
+                         1001,
+                         80,
+                         true,
+                         "no symbols",
+                         {{"log", 20}},
+                         "wall.folded",
+                         "perf",
+                         "cut short"}};
   record.evidence = {{1, "logs/node1.stack", "/state/evidence/a/b", 4096, true, {"a large file"}}};
 }
 
