@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/collections.h"
 #include "experiment/random/shorter_rounds.h"
 
 namespace raftperf::experiment {
@@ -18,13 +19,19 @@ auto size_of(const RandomRound& round) {
 
 }  // namespace
 
-FollowUp::FollowUp(const RandomRound& failed, int episode, const RoundConfig& config)
-    : config_(&config), failed_(failed), smallest_(failed) {
+FollowUp::FollowUp(const RandomRound& failed, int episode, double failure_s,
+                   const RoundConfig& config)
+    : config_(&config),
+      failed_(failed),
+      near_(parts_near_failure(failed, episode, failure_s, config)),
+      smallest_(failed) {
   // A membership change depends on the episodes before it.
   if (episode > 0 && failed.pairs.size() > 1 && failed.pairs[1].condition) {
-    single_ = focused_ = failed.only_episode(episode);
-    single_->episodes.resize(1);
-    enqueue(*single_, 2);  // It takes little time, and so would all later tries.
+    focused_ = failed.only_episode(episode);
+  }
+  // They take little time, and if one fails, so do all later tries.
+  for (const RandomRound& part : near_) {
+    enqueue(part, 2);
   }
   enqueue_repeats();
 }
@@ -69,7 +76,7 @@ bool FollowUp::count(const RandomRound& round, bool is_hit) {
   smallest_ = round;
   if (phase_ == Phase::kShorten) {
     queue_.clear();
-  } else if (phase_ == Phase::kRepeat && round == single_) {
+  } else if (phase_ == Phase::kRepeat && contains(near_, round)) {
     queue_.assign(kRepeats - std::min(kRepeats, rate.tries), round);
   }
   return true;

@@ -23,8 +23,8 @@ struct HitRate {
 /// The tries of one phase can run side by side.
 class FollowUp {
  public:
-  /// `episode` is as in `Symptom`. `config` is borrowed.
-  FollowUp(const RandomRound& failed, int episode, const RoundConfig& config);
+  /// `episode` and `failure_s` are as in `Symptom`. `config` is borrowed.
+  FollowUp(const RandomRound& failed, int episode, double failure_s, const RoundConfig& config);
 
   /// The next try. None if the follow-up is over, or awaits the results of tries under way.
   std::optional<RandomRound> next();
@@ -61,7 +61,7 @@ class FollowUp {
   const RoundConfig* config_;
   RandomRound failed_;
   std::optional<RandomRound> focused_;    ///< Only the episode that failed, many times.
-  std::optional<RandomRound> single_;     ///< That episode, once.
+  std::vector<RandomRound> near_;         ///< The parts of `failed_` that lie near the failure.
   std::optional<RandomRound> shortened_;  ///< The round of which shorter ones were last tried.
   RandomRound smallest_;
   /// The round from which parts are dropped; set from kDropEach on.

@@ -296,14 +296,15 @@ class RandomChaos {
     series_.listener().notice(fmt::format(
         "round {} failed after {} s: {}", job.number, elapsed() / std::chrono::seconds{1},
         symptom.known.empty() ? symptom.statement.text : "known: " + symptom.known));
-    return cases_.emplace_back(Case{.found = {.symptom = symptom,
-                                              .first = run,
-                                              .number = job.number,
-                                              .is_of_repetition = job.repeats != nullptr,
-                                              .found_after = elapsed(),
-                                              .status = Status::kExplained},
-                                    .follow_up = FollowUp(job.round, symptom.episode, plan_.config),
-                                    .took = took});
+    return cases_.emplace_back(
+        Case{.found = {.symptom = symptom,
+                       .first = run,
+                       .number = job.number,
+                       .is_of_repetition = job.repeats != nullptr,
+                       .found_after = elapsed(),
+                       .status = Status::kExplained},
+             .follow_up = FollowUp(job.round, symptom.episode, symptom.at_s, plan_.config),
+             .took = took});
   }
 
   static Status status_of(const Symptom& symptom, const Job& job, const record::RunRecord& record) {

@@ -35,6 +35,7 @@ TEST(RandomRounds, HaveValidSchedulesAlsoWhenReduced) {
     for (std::uint64_t seed = 0; seed < 200; ++seed) {
       const RandomRound drawn = draw_round(config, seed, 1 + seed % 16);
       std::vector<RandomRound> rounds = shorter_rounds(drawn, config);
+      std::ranges::copy(parts_near_failure(drawn, 1, 3.0, config), std::back_inserter(rounds));
       rounds.insert(rounds.end(),
                     {drawn, drawn.without_kind(drawn.kinds().at(0)), drawn.only_episode(1)});
       for (const RandomRound& round : rounds) {

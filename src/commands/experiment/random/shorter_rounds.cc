@@ -2,6 +2,7 @@
 #include "experiment/random/shorter_rounds.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/collections.h"
 
@@ -45,6 +46,12 @@ Episode hastened(Episode episode, std::int64_t timeout) {
   return episode;
 }
 
+bool changes_members(const RandomRound& round) {
+  return std::ranges::any_of(round.kinds(), [](const std::string& kind) {
+    return FaultType(kind.c_str())->kind->needs.membership;
+  });
+}
+
 }  // namespace
 
 std::int64_t length_of(const RandomRound& round) {
@@ -59,6 +66,33 @@ std::int64_t length_of(const RandomRound& round) {
   return length;
 }
 
+std::vector<RandomRound> parts_near_failure(const RandomRound& round, int episode, double failure_s,
+                                            const RoundConfig& config) {
+  if (changes_members(round) || round.write_interval.count() > 0) {
+    return {};
+  }
+  if (round.episodes.size() > 1) {
+    RandomRound single = round.only_episode(std::max(1, episode));
+    single.episodes.resize(1);
+    return {single};
+  }
+  const auto distance = [at = std::llround(1000 * failure_s)](const DrawnFault& fault) {
+    return std::max<std::int64_t>({0, fault.at - at, at - fault.at - fault.length});
+  };
+  std::vector<DrawnFault> nearest = round.episodes.at(0).faults;
+  std::ranges::stable_sort(nearest, {}, distance);
+  std::vector<RandomRound> parts;
+  for (const std::ptrdiff_t count : {1, 3}) {
+    if (count < std::ssize(nearest)) {
+      Episode part{{nearest.begin(), nearest.begin() + count}, round.episodes[0].recovers_within};
+      std::ranges::stable_sort(part.faults, {}, &DrawnFault::at);
+      parts.emplace_back(round).episodes = {started_at(part, 2 * config.election_timeout.count())};
+      parts.back().pairs.clear();
+    }
+  }
+  return parts;
+}
+
 std::vector<RandomRound> shorter_rounds(const RandomRound& round, const RoundConfig& config) {
   std::vector<RandomRound> shorter;
   const auto add = [&](std::vector<Episode> episodes) {
@@ -70,9 +104,7 @@ std::vector<RandomRound> shorter_rounds(const RandomRound& round, const RoundCon
     }
   };
   // A membership change depends on those before it, so only the last episodes can go.
-  if (std::ranges::any_of(round.kinds(), [](const std::string& kind) {
-        return FaultType(kind.c_str())->kind->needs.membership;
-      })) {
+  if (changes_members(round)) {
     if (round.episodes.size() > 1) {
       add(subsets_of(round.episodes).front());
       add({round.episodes.begin(), round.episodes.end() - 1});

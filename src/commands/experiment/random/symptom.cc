@@ -43,7 +43,8 @@ Symptom violation_of(const record::RunRecord& record) {
       record.verification.status != VerificationStatus::kFailed) {
     symptom.finding = "stale_read";
   }
-  symptom.episode = episode_at(record::failure_time_s(record), record);
+  symptom.at_s = record::failure_time_s(record);
+  symptom.episode = episode_at(symptom.at_s, record);
   return symptom;
 }
 
@@ -107,6 +108,7 @@ std::vector<Symptom> symptoms_of(const record::RunRecord& record,
                    step.action == "requested";
           });
     }
+    symptom.at_s = failure.at_s;
     symptom.episode = episode_at(failure.at_s, record);
     // A cluster that has lost nodes stalls because of that.
     const bool follows =

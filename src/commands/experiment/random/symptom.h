@@ -24,6 +24,7 @@ struct Symptom {
   bool follows_disk_errors = false;
   bool follows_change = false;  ///< A stall in a run that changed the membership.
   int episode = 0;  ///< The last episode begun before the failure; 0 if that is not known.
+  double at_s = 0;  ///< When it happened, since the start of the window.
 
   /// Whether the cluster only took too long, which other rounds may have caused.
   [[nodiscard]] bool is_stall() const;
