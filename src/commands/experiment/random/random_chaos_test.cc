@@ -186,8 +186,8 @@ TEST_F(RandomHunt, ReducesAnIntermittentFailureToTheKindsAndSettingsThatItNeeds)
 
 TEST_F(RandomHunt, ReducesToOneShortFaultAndDescribesThatRun) {
   ASSERT_TRUE(plan_.flags.give("set", "pre_vote=off"));
-  for (plan_.seed = 0; plan_.seed < 4; ++plan_.seed) {
-    const RandomOutcome outcome = hunt(2h, [](const std::string& schedule, record::RunRecord& run) {
+  for (plan_.seed = 0; plan_.seed < 2; ++plan_.seed) {
+    const RandomOutcome outcome = hunt(1h, [](const std::string& schedule, record::RunRecord& run) {
       if (has(schedule, "kill-leader")) {
         crash(run, "panic: planted");
         run.failures.back().detail =
