@@ -30,8 +30,8 @@ class ConformanceTest : public ServerTest {
                                           : "";
   }
 
-  /// How to get the system; empty if it can be started.
-  std::string remedy_for(const std::string& name) {
+  /// How to get the system; empty if it can be started, with the test servers on the path.
+  std::string remedy_on_path(const std::string& name) {
     if (name == "consul") {
       use_test_servers(name);
     }
@@ -100,7 +100,7 @@ std::string witness_of(const std::string& system, int id) {
 class Conformance : public ConformanceTest, public ::testing::WithParamInterface<std::string> {
  protected:
   void SetUp() override {
-    if (const std::string remedy = remedy_for(GetParam()); !remedy.empty()) {
+    if (const std::string remedy = remedy_on_path(GetParam()); !remedy.empty()) {
       GTEST_SKIP() << remedy;
     }
   }
@@ -208,7 +208,7 @@ INSTANTIATE_TEST_SUITE_P(Of, Conformance, ::testing::ValuesIn(consensus_systems(
 class ConformanceFails : public ConformanceTest {
  protected:
   void SetUp() override {
-    if (const std::string missing = missing_tools() + remedy_for("libraft"); !missing.empty()) {
+    if (const std::string missing = missing_tools() + remedy_on_path("libraft"); !missing.empty()) {
       GTEST_SKIP() << missing;
     }
   }
@@ -266,7 +266,7 @@ TEST_F(ConformanceFails, ForAServerThatTakesOneWriteAtATime) {
 }
 
 TEST_F(ConformanceFails, ForARaftRsServerThatSkipsItsLog) {
-  if (const std::string remedy = remedy_for("raft-rs"); !remedy.empty()) {
+  if (const std::string remedy = remedy_on_path("raft-rs"); !remedy.empty()) {
     GTEST_SKIP() << remedy;
   }
   const PortBlock block(1000);
@@ -319,7 +319,7 @@ TEST_F(ConformanceFails, ForAnEtcdThatDoesNotSync) {
   if (const auto possible = cluster::VolatileDisk::check(); !possible) {
     GTEST_SKIP() << possible.error();
   }
-  if (const std::string remedy = remedy_for("etcd"); !remedy.empty()) {
+  if (const std::string remedy = remedy_on_path("etcd"); !remedy.empty()) {
     GTEST_SKIP() << remedy;
   }
   // Without a snapshot it comes back, and the checks need not wait for it.

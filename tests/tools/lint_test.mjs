@@ -97,6 +97,20 @@ test("a file outside the build gets the flags of the end-to-end tests", () => {
   assert.match(box.run(LINT).output, /c\+\+ -Iall [^}]*tests\/fleet\/plan_test\.cc/);
 });
 
+test("a file that needs braft's headers is checked only in a build with braft, and else skipped by name", () => {
+  const [header, source, plain] = ["a.h", "a.cc", "plain.cc"].map((name) => `systems/braft/server/${name}`);
+  const box = repository([plain]);
+  box.write(header, "#include <braft/raft.h>\n");
+  box.write(source, `#include "${header}"\n`);
+  box.mock("clang-tidy-22", "true");
+  const without = box.run(LINT).output;
+  assert.match(without, new RegExp(`^skipped: clang-tidy ${source}: needs braft`, "m"));
+  assert.deepEqual(without.match(/^ok +clang-tidy \S+/gm), [`ok     clang-tidy ${plain}`]);
+  box.write("build/compile_commands.json",
+    JSON.stringify([{ directory: box.path, file: `${box.path}/${source}`, command: `c++ -c ${source}` }]));
+  assert.match(box.run(LINT).output, new RegExp(`^ok +clang-tidy ${source}`, "m"));
+});
+
 test("sources of several targets share a batch with the flags of each, and tests have their own", () => {
   const files = ["a/a.cc", "b/b.cc", "b/b_test.cc"];
   const box = repository(files);

@@ -58,9 +58,22 @@ function combined(entries, file) {
   return appliedTo({ ...entries[0], command: first + flags.join("") }, file);
 }
 
+/** @type {(file: string) => boolean} Whether it includes a header of braft or brpc, directly or through the adapter's own. */
+const needsBraft = (file) => /^#include <(braft|brpc)\//m.test(read(file)) ||
+  [...read(file).matchAll(/^#include "(systems\/braft\/.*)"/gm)].some((match) => needsBraft(match[1]));
+
+/** @type {(files: string[], database: Compilation[]) => string[]} braft is built by hand, so a build may lack its headers. */
+function parsable(files, database) {
+  const hasBraft = database.some((entry) => entry.file.includes("/systems/braft/server/"));
+  const skipped = hasBraft ? [] : files.filter(needsBraft);
+  skipped.forEach((file) => console.log(`skipped: clang-tidy ${file}: needs braft, see systems/braft/README.md`));
+  return files.filter((file) => !skipped.includes(file));
+}
+
 /** @type {import("./linters.mjs").Linter} */
-export function cpp(files, build) {
+export function cpp(named, build) {
   const database = compilations(build);
+  const files = parsable(named, database);
   const headers = files.filter((file) => file.endsWith(".h"));
   const sources = files.filter((file) => file.endsWith(".cc"));
   const text = files.map(read).join("");

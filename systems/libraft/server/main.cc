@@ -252,9 +252,13 @@ class Server final : private Clients::Owner, private Answers, private RaftNode::
         propose(from, request);
         return;
       case wire::Kind::kHello:
+      case wire::Kind::kGroups:
+      case wire::Kind::kStartGroups:
+      case wire::Kind::kSpreadGroups:
+      case wire::Kind::kGroupWrites:
         break;
     }
-    CHECK(false);  // The session answers hello itself.
+    CHECK(false);  // The session answers hello itself, and refuses the kinds of later versions.
   }
 
   std::string metrics() override { return node_.syncs().metrics(); }
