@@ -106,6 +106,10 @@ void answer_each_kind(const Frame& frame, Bytes& out) {
     case Kind::kPut:
     case Kind::kGetValue:
     case Kind::kDelayApply:
+    case Kind::kGroups:
+    case Kind::kStartGroups:
+    case Kind::kSpreadGroups:
+    case Kind::kGroupWrites:
     case Kind::kHello:
       FAIL();
   }

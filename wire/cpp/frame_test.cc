@@ -95,6 +95,10 @@ Bytes encode_request(const TestVector& vector, Kind kind) {
     case Kind::kPut:  // The vectors of version 4 are those of store_test.cc.
     case Kind::kGetValue:
     case Kind::kDelayApply:
+    case Kind::kGroups:
+    case Kind::kStartGroups:
+    case Kind::kSpreadGroups:
+    case Kind::kGroupWrites:
     case Kind::kChangeMembers:  // Its vectors are those of members_test.cc.
       break;
     case Kind::kTransferLeader:
