@@ -8,6 +8,7 @@ output "env" {
         ""          = machine.public_ip
         "_PRIVATE"  = machine.private_ip
         "_INSTANCE" = machine.id
+        "_TYPE"     = machine.instance_type
         "_ZONE"     = machine.availability_zone
       } : "${contains(keys(local.clients), name) ? upper(name) : "NODE${index(keys(local.nodes), name) + 1}"}${setting}=${value}"
     ]])

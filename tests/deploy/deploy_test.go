@@ -51,18 +51,6 @@ func (m module) try(arguments ...string) (string, error) {
 	return finish(exec.Command(terraform, append([]string{"-chdir=" + m.folder}, arguments...)...))
 }
 
-// make runs a target of the Makefile and says yes to its question.
-func (m module) make(arguments ...string) string {
-	m.t.Helper()
-	command := exec.Command("make", append([]string{"-C", filepath.Dir(m.folder), "TERRAFORM=" + terraform}, arguments...)...)
-	command.Stdin = strings.NewReader("yes\n")
-	output, err := finish(command)
-	if err != nil {
-		m.t.Fatalf("make %s: %v\n%s", strings.Join(arguments, " "), err, output)
-	}
-	return output
-}
-
 func finish(command *exec.Cmd) (string, error) {
 	command.Env = append(os.Environ(), "NO_COLOR=1", "RAFTPERF_ENV=")
 	output, err := command.CombinedOutput()
@@ -228,61 +216,6 @@ func TestFractionalLifetime(t *testing.T) {
 	if script := client.Change.After["user_data"].(string); !strings.Contains(script, "shutdown -h +90\n") {
 		t.Error(script)
 	}
-}
-
-// A fleet belongs to a region and an account, whatever is said when it is planned or ended; and
-// .env describes it from `make env` to `make destroy`.
-func TestMakefile(t *testing.T) {
-	m := newModule(t)
-	root := filepath.Dir(m.folder)
-	for name, text := range map[string]string{
-		"deploy/my.auto.tfvars": "key_name = \"a-key\"\nssh_key = \"/my keys/a.pem\"\nssh_ingress_cidr = \"203.0.113.7/32\"\n",
-		".env":                  "WARMUP=1s\n",
-	} {
-		if err := os.WriteFile(filepath.Join(root, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	settings := func() string {
-		text, err := os.ReadFile(filepath.Join(root, ".env"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-
-	withoutFleet := func() {
-		t.Helper()
-		output, err := finish(exec.Command("make", "-C", root, "TERRAFORM="+terraform, "env"))
-		if err == nil || !strings.Contains(output, "make deploy makes one") || settings() != "WARMUP=1s\n" {
-			t.Errorf("env without a fleet: %s\n%s", output, settings())
-		}
-	}
-	withoutFleet()
-	t.Setenv("TF_VAR_region", "eu-west-1")
-	if output := m.make("deploy", "env", "TOPOLOGY=single_az"); !strings.Contains(settings(), "\nSSH_USER=admin\n") {
-		t.Errorf("deploy env: %s", output)
-	}
-	t.Setenv("TF_VAR_region", "us-west-2")
-	m.make("env")
-	for _, expected := range []string{"WARMUP=1s\n", "\nFLEET_MANAGED=1\n", "\nNODE3=198.51.100.", "\nCLIENT_ZONE=eu-west-1a\n", "\nSSH_KEY=\"/my keys/a.pem\"\n"} {
-		if !strings.Contains(settings(), expected) {
-			t.Errorf("no %q in .env:\n%s", expected, settings())
-		}
-	}
-	if output := m.make("plan"); !strings.Contains(output, "No changes.") || !strings.Contains(output, "-var=account="+account) {
-		t.Errorf("plan: %s", output)
-	}
-	// What an earlier destroy left knows its region as well.
-	m.run("destroy", "-auto-approve", "-target=aws_subnet.zone", "-var=region=eu-west-1", "-var-file=single_az.tfvars")
-	output := m.make("destroy")
-	if !strings.Contains(output, " destroyed.") || strings.Contains(output, " 0 destroyed") || !strings.Contains(output, "AWS still has there: 0") {
-		t.Errorf("destroy: %s", output)
-	}
-	if settings() != "WARMUP=1s\n" {
-		t.Errorf(".env after destroy:\n%s", settings())
-	}
-	withoutFleet()
 }
 
 // Who gets in: the fleet itself on every port, one network on ssh and the product ports.
@@ -521,9 +454,9 @@ func TestEachBoot(t *testing.T) {
 // The program under test: terraform or tofu.
 var terraform = os.Getenv("RAFTPERF_TEST_TERRAFORM")
 
-// isolate makes this test program the only provider that can be installed, so nothing contacts a
-// registry or AWS.
-func isolate(mirror string) error {
+// isolate makes a shell command the only provider that can be installed, so nothing contacts a
+// registry, and removes the user's credentials.
+func isolate(mirror, provider string) error {
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "TF_") || strings.HasPrefix(name, "AWS_") || name == "MAKEFLAGS" {
 			os.Unsetenv(name)
@@ -531,11 +464,11 @@ func isolate(mirror string) error {
 	}
 	os.Setenv("CHECKPOINT_DISABLE", "1")
 	os.Setenv("TF_CLI_CONFIG_FILE", mirror+"/cli.tfrc")
-	self, err := os.Executable()
+	var err error
 	for _, registry := range []string{"registry.terraform.io", "registry.opentofu.org"} {
 		folder := filepath.Join(mirror, registry, "hashicorp/aws/5.100.0", runtime.GOOS+"_"+runtime.GOARCH)
 		// A script, because every command computes the provider's checksum.
-		script := fmt.Appendf(nil, "#!/bin/sh\nexec '%s' provider\n", self)
+		script := fmt.Appendf(nil, "#!/bin/sh\nexec %s\n", provider)
 		err = errors.Join(err, os.MkdirAll(folder, 0o700), os.WriteFile(folder+"/terraform-provider-aws_v5.100.0", script, 0o700))
 	}
 	settings := fmt.Appendf(nil, "provider_installation {\n  filesystem_mirror { path = %q }\n}\n", mirror)
@@ -558,7 +491,8 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	defer os.RemoveAll(mirror)
-	if err := isolate(mirror); err != nil {
+	self, err := os.Executable()
+	if err = errors.Join(err, isolate(mirror, "'"+self+"' provider")); err != nil {
 		panic(err)
 	}
 	m.Run()

@@ -2,7 +2,8 @@
 
 // A stand-in for Terraform's AWS provider: it knows the arguments that deploy/ uses and makes
 // up what AWS would answer. It shows that the module is well formed, what it would make, and
-// what a change replaces; not that AWS accepts it.
+// what a change replaces, which moto cannot, since it forgets attributes. ec2_test.go runs the
+// real provider.
 package main
 
 import (
@@ -21,16 +22,12 @@ import (
 // What every zone of the stand-in offers.
 var offered = []string{"c6i.2xlarge", "c6id.2xlarge"}
 
-// Where all of it is made.
-const account = "123456789012"
-
 type attributes = map[string]tftypes.Value
 
 // provider implements what Terraform calls for a module like ours; the rest is nil.
 type provider struct {
 	tfprotov5.ProviderServer
-	made   atomic.Int64
-	region string
+	made atomic.Int64
 }
 
 func (*provider) GetMetadata(context.Context, *tfprotov5.GetMetadataRequest) (*tfprotov5.GetMetadataResponse, error) {
@@ -51,13 +48,8 @@ func (*provider) PrepareProviderConfig(_ context.Context, request *tfprotov5.Pre
 	return &tfprotov5.PrepareProviderConfigResponse{PreparedConfig: request.Config}, nil
 }
 
-func (p *provider) ConfigureProvider(_ context.Context, request *tfprotov5.ConfigureProviderRequest) (*tfprotov5.ConfigureProviderResponse, error) {
-	known, _ := schema(providerArguments)
-	arguments, _, err := read(known, request.Config)
-	if err == nil {
-		err = arguments["region"].As(&p.region)
-	}
-	return &tfprotov5.ConfigureProviderResponse{}, err
+func (*provider) ConfigureProvider(context.Context, *tfprotov5.ConfigureProviderRequest) (*tfprotov5.ConfigureProviderResponse, error) {
+	return &tfprotov5.ConfigureProviderResponse{}, nil
 }
 
 func (*provider) StopProvider(context.Context, *tfprotov5.StopProviderRequest) (*tfprotov5.StopProviderResponse, error) {
@@ -82,18 +74,7 @@ func (*provider) UpgradeResourceState(_ context.Context, request *tfprotov5.Upgr
 	return &tfprotov5.UpgradeResourceStateResponse{UpgradedState: &upgraded}, err
 }
 
-// ReadResource finds nothing of another region, as AWS does.
-func (p *provider) ReadResource(_ context.Context, request *tfprotov5.ReadResourceRequest) (*tfprotov5.ReadResourceResponse, error) {
-	known, _ := schema(resources[request.TypeName])
-	state, _, err := read(known, request.CurrentState)
-	if err != nil {
-		return nil, err
-	}
-	var arn string
-	if named, found := state["arn"]; found && named.As(&arn) == nil && !strings.Contains(arn, ":"+p.region+":") {
-		gone, err := tfprotov5.NewDynamicValue(known.ValueType(), tftypes.NewValue(known.ValueType(), nil))
-		return &tfprotov5.ReadResourceResponse{NewState: &gone}, err
-	}
+func (*provider) ReadResource(_ context.Context, request *tfprotov5.ReadResourceRequest) (*tfprotov5.ReadResourceResponse, error) {
 	return &tfprotov5.ReadResourceResponse{NewState: request.CurrentState}, nil
 }
 
@@ -132,7 +113,6 @@ func (p *provider) ApplyResourceChange(_ context.Context, request *tfprotov5.App
 	number := p.made.Add(1)
 	answers := map[string]string{
 		"id":         fmt.Sprintf("%s-%d", strings.TrimPrefix(request.TypeName, "aws_"), number),
-		"arn":        fmt.Sprintf("arn:aws:ec2:%s:%s:%s/%d", p.region, account, request.TypeName, number),
 		"public_ip":  fmt.Sprintf("198.51.100.%d", number),
 		"private_ip": fmt.Sprintf("10.77.0.%d", number),
 	}
@@ -156,7 +136,7 @@ func (p *provider) ApplyResourceChange(_ context.Context, request *tfprotov5.App
 	return &tfprotov5.ApplyResourceChangeResponse{NewState: made}, err
 }
 
-func (p *provider) ReadDataSource(_ context.Context, request *tfprotov5.ReadDataSourceRequest) (*tfprotov5.ReadDataSourceResponse, error) {
+func (*provider) ReadDataSource(_ context.Context, request *tfprotov5.ReadDataSourceRequest) (*tfprotov5.ReadDataSourceResponse, error) {
 	known, _ := schema(dataSources[request.TypeName])
 	found, _, err := read(known, request.Config)
 	if err != nil {
@@ -177,12 +157,9 @@ func (p *provider) ReadDataSource(_ context.Context, request *tfprotov5.ReadData
 	if request.TypeName == "aws_availability_zones" {
 		var names []tftypes.Value
 		for _, letter := range "abcd" {
-			names = append(names, tftypes.NewValue(tftypes.String, p.region+string(letter)))
+			names = append(names, tftypes.NewValue(tftypes.String, "us-east-1"+string(letter)))
 		}
 		found["names"] = tftypes.NewValue(list, names)
-	}
-	if request.TypeName == "aws_instances" {
-		found["ids"] = tftypes.NewValue(list, []tftypes.Value{})
 	}
 	state, err := write(known, found)
 	return &tfprotov5.ReadDataSourceResponse{State: state}, err

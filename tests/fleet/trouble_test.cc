@@ -69,6 +69,17 @@ TEST_F(FleetTroubleTest, TheUsersKnownHostsDecideOnTheirOwnMachines) {
   EXPECT_NE(read_file(ours).find("10.231.0.12 "), std::string::npos);
 }
 
+TEST_F(FleetTroubleTest, AKeyThatOthersCanReadIsNamed) {
+  up();
+  fs::permissions(here() / ".fleet/local/login", fs::perms::others_read, fs::perm_options::add);
+  std::ofstream(env(), std::ios::app) << "FLEET_MANAGED=0\n";
+  const Ended refused = start_program({"/usr/bin/env", "RAFTPERF_ENV=" + env().string(),
+                                       RAFTPERF_PROGRAM, "fleet", "check"})
+                            .wait(kLong);
+  EXPECT_EQ(refused.status, 3);
+  EXPECT_NE(refused.err.find("chmod 600 "), std::string::npos) << refused.err;
+}
+
 TEST_F(FleetTroubleTest, ADeadMachineIsNamed) {
   up_with_libraft();
   ::kill(pid_of_machine("node1"), SIGKILL);  // Made by this test's fleet.

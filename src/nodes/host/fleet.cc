@@ -43,7 +43,8 @@ Machine machine(Settings& variables, const std::string& prefix, std::string name
                   .address = variables[prefix],
                   .inside = variables[prefix + "_PRIVATE"],
                   .instance = variables[prefix + "_INSTANCE"],
-                  .zone = variables[prefix + "_ZONE"]};
+                  .zone = variables[prefix + "_ZONE"],
+                  .type = variables[prefix + "_TYPE"]};
   machine.is_inside_chosen = !machine.inside.empty();
   if (!machine.is_inside_chosen) {
     machine.inside = machine.address;
@@ -64,7 +65,8 @@ std::string setting_if_any(const std::string& name, const std::string& value) {
 std::string describe(const Machine& machine, const std::string& prefix) {
   return setting(prefix, machine.address) + setting(prefix + "_PRIVATE", machine.inside) +
          setting_if_any(prefix + "_INSTANCE", machine.instance) +
-         setting_if_any(prefix + "_ZONE", machine.zone);
+         setting_if_any(prefix + "_ZONE", machine.zone) +
+         setting_if_any(prefix + "_TYPE", machine.type);
 }
 
 }  // namespace
@@ -155,7 +157,7 @@ Result<Inventory> read_or_plan_inventory(const fs::path& env_file, const fs::pat
   return Inventory{
       .topology = kPlannedTopology,
       .nodes = {{.inside = "127.0.0.1"}, {.inside = "127.0.0.2"}, {.inside = "127.0.0.3"}},
-      .client = {.inside = "127.0.0.4", .instance = "c6i.2xlarge"}};
+      .client = {.inside = "127.0.0.4", .type = "c6i.2xlarge"}};
 }
 
 std::string to_text(const Inventory& inventory) {

@@ -57,7 +57,12 @@ TEST_F(InventoryTest, WhatIsWrittenComesBack) {
        .instance = "i-1",
        .zone = "a"},
       {.name = "node1", .address = "54.0.0.2", .inside = "10.0.2.5", .instance = "", .zone = ""}};
-  fleet.client = {.name = "client", .address = "c", .inside = "c", .instance = "i-9", .zone = "a"};
+  fleet.client = {.name = "client",
+                  .address = "c",
+                  .inside = "c",
+                  .instance = "i-9",
+                  .zone = "a",
+                  .type = "c6i.large"};
   fleet.ssh_user = "ubuntu";
   fleet.ssh_key = "/home/me/it's my key.pem";
   fleet.ssh_options = {"-o", "ProxyCommand='/a b/c' %h"};
@@ -67,6 +72,8 @@ TEST_F(InventoryTest, WhatIsWrittenComesBack) {
   EXPECT_EQ(to_text(*read_back), to_text(fleet));
   EXPECT_EQ(read_back->nodes[1].name, "node1");
   EXPECT_EQ(read_back->nodes[0].inside, "10.0.1.5");
+  EXPECT_EQ(read_back->client.instance, "i-9");
+  EXPECT_EQ(read_back->client.type, "c6i.large");
   EXPECT_EQ(read_back->ssh_key, fleet.ssh_key);
   EXPECT_EQ(read_back->ssh_options, fleet.ssh_options);
 }

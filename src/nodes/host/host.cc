@@ -108,13 +108,24 @@ HostKeyCheck host_key_check(const Inventory& inventory, const Machine& machine) 
   return {.options = {"StrictHostKeyChecking=accept-new", files}, .advice = advice(ours)};
 }
 
+std::string login_advice(const std::string& key) {
+  std::error_code missing;
+  const fs::perms mode = fs::status(key, missing).permissions();
+  if (missing || (mode & (fs::perms::group_all | fs::perms::others_all)) == fs::perms::none) {
+    return "check SSH_USER and SSH_KEY in .env";
+  }
+  return fmt::format("ssh ignores a key that others can access, so run: chmod 600 {}",
+                     shell_word(key));
+}
+
 }  // namespace
 
 Host::Host(const Inventory& inventory, Machine machine, fs::path socket)
     : machine_(std::move(machine)),
       target_(inventory.ssh_user.empty() ? machine_.address
                                          : inventory.ssh_user + "@" + machine_.address),
-      socket_(std::move(socket)) {
+      socket_(std::move(socket)),
+      login_advice_(login_advice(inventory.ssh_key)) {
   // The first value of an option counts for ssh, but the last -F: so may SSH_OPTS overrule.
   ssh_ = {"ssh", "-F", "none"};
   ssh_.insert(ssh_.end(), inventory.ssh_options.begin(), inventory.ssh_options.end());
@@ -249,7 +260,7 @@ std::string Host::explain(const std::string& ssh_said) const {
     return "its host key has changed, so it may be a different machine; " + new_key_advice_;
   }
   if (says("Permission denied")) {
-    return "SSH authentication failed; check SSH_USER and SSH_KEY in .env";
+    return "SSH authentication failed; " + login_advice_;
   }
   if (says("timed out") || says("No route to host")) {
     return "no response; check that it is running and that its SSH port is reachable";

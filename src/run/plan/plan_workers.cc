@@ -69,7 +69,7 @@ std::optional<double> client_limit_per_s(const Plan& plan) {
     return std::nullopt;
   }
   Plan fitted = plan;
-  const auto cores = plan.fleet ? vcpus_of(plan.fleet->client.instance) : std::nullopt;
+  const auto cores = plan.fleet ? vcpus_of(plan.fleet->client.type) : std::nullopt;
   fit_workers(cores.value_or(UINT32_MAX), fitted);
   return 1.0 * plan.load.clients * std::min(fitted.load.workers, cores.value_or(UINT32_MAX)) /
          cost_s(plan);

@@ -28,6 +28,7 @@ struct Machine {
   std::string inside;   ///< Its address among the fleet's machines.
   std::string instance;
   std::string zone;
+  std::string type{};             ///< The EC2 instance type, such as c6i.2xlarge.
   bool is_inside_chosen = false;  ///< By _PRIVATE. Otherwise `inside` is the SSH address.
 };
 

@@ -84,6 +84,7 @@ class Host {
   const Machine machine_{};
   const std::string target_;
   const std::filesystem::path socket_;
+  std::string login_advice_;       ///< What to do if the machine refuses the login.
   std::string new_key_advice_;     ///< What to do if the machine was replaced on purpose.
   std::vector<std::string> ssh_;   ///< Program and options, without the command.
   std::optional<Process> master_;  ///< The connection that all commands share.
