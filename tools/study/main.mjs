@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `make study`: measures each experiment with `raftperf sweep`, and writes them up with `raftperf report`.
+// `make study`: measures each experiment with `raftperf sweep`, and writes them up.
 //   node tools/study/main.mjs BUILD/raftperf [--topology NAME] [--systems LIST] [--out DIR] [--plan FILE] [--rate RATE]
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
+import os from "node:os";
 import path from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { EXPERIMENTS, stepsOf } from "./steps.mjs";
+import { writeDocument } from "./document.mjs";
+import { readPublished, readStudy } from "./results.mjs";
+import { stepsOf } from "./steps.mjs";
+import { NAMES } from "./text.mjs";
 
 /** @typedef {import("./steps.mjs").Study} Study @typedef {import("./steps.mjs").Step} Step */
 
-const PRODUCTS = ["aeron", "braft", "openraft"];
+const PRODUCTS = Object.keys(NAMES);
 const [USAGE, INTERRUPTED] = [2, 130];
 const text = /** @type {const} */ ({ type: "string" });
 const { values, positionals: [program] } = parseArgs({
@@ -21,23 +25,36 @@ const { values, positionals: [program] } = parseArgs({
 const ask = (words) => spawnSync(program, words, { encoding: "utf8", maxBuffer: 1 << 26 });
 /** @param {string[]} words @returns {number} */
 const run = (words) => spawnSync(program, words, { stdio: "inherit" }).status ?? INTERRUPTED;
-/** @param {Step} step @returns {string[]} */
-const sweep = ({ plan, systems, flags, folder }) => ["sweep", plan, "--systems", systems.join(), ...flags, "--out", folder];
 
-/** What a directory lacks, or why the study cannot go on there. @param {Study} study @param {string} out @returns {{ seconds: number, points: number, problem: string }} */
+/**
+ * The text of a step's plan. A resumed study keeps its loads, even if it measured an earlier step again.
+ * @param {Study} study @param {Step} step @param {string} out @returns {string}
+ */
+function planOf(study, { folder, plan }, out) {
+  const file = path.join(out, `${folder}.toml`);
+  const title = `# Written by make study for ${JSON.stringify(study)}\n`;
+  const stored = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  /** @type {(text: string) => string | undefined} */
+  const systemsOf = (text) => /^systems = .*/m.exec(text)?.[0];
+  return stored.startsWith(title) && systemsOf(stored) === systemsOf(plan) ? stored : title + plan;
+}
+
+/** What a directory lacks, or why the study cannot go on there. @param {Study} study @param {string} out @returns {{ points: number, problem: string }} */
 function remaining(study, out) {
-  const left = { seconds: 0, points: 0, problem: "" };
-  for (const step of stepsOf(study, out)) {
-    const dry = ask([...sweep(step), "--dry-run", "--json"]);
-    if (dry.status !== 0) return { ...left, problem: dry.stderr };
-    const { expected_s: seconds, to_do: points } = JSON.parse(dry.stdout);
-    left.seconds += seconds;
-    left.points += points.length;
+  const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "raftperf-study-"));
+  const file = path.join(scratch, "plan.toml");
+  const left = { points: 0, problem: "" };
+  for (const step of stepsOf(study, () => readStudy(program, out))) {
+    fs.writeFileSync(file, planOf(study, step, out));
+    const dry = ask(["sweep", file, "--out", path.join(out, step.folder), "--dry-run", "--json"]);
+    if (dry.status === 0) left.points += JSON.parse(dry.stdout).to_do.length;
+    else left.problem ||= dry.stderr;
   }
+  fs.rmSync(scratch, { recursive: true });
   return left;
 }
 
-/** The newest study if it is unfinished and of the same set-up, or else a new directory. @param {Study} study @returns {string} */
+/** The newest study if it is unfinished and of the same configuration, or else a new directory. @param {Study} study @returns {string} */
 function defaultDirectory(study) {
   const numbers = (fs.existsSync("results") ? fs.readdirSync("results") : [])
     .map((name) => /^study(?:-(\d+))?$/.exec(name)).flatMap((match) => (match ? [Number(match[1] ?? 1)] : []));
@@ -48,17 +65,25 @@ function defaultDirectory(study) {
   return named(left && !left.problem && left.points > 0 ? newest : newest + 1);
 }
 
-/** A report names the systems of this file as not measured. @param {string} out @param {string[]} missing @returns {void} */
-function noteMissing(out, missing) {
-  const file = path.join(out, EXPERIMENTS[0], "unmeasured.json");
-  fs.rmSync(file, { force: true });
-  if (missing.length === 0) return;
-  fs.mkdirSync(path.dirname(file), { recursive: true });
-  fs.writeFileSync(file, JSON.stringify(Object.fromEntries(missing.map((name) => [name, "left out, because it is not built"]))));
+/** @param {Study} study @param {string} out @returns {number} The first exit status that is not 0. */
+function measure(study, out) {
+  process.on("SIGINT", () => {}); // The sweep gets it too, and must be the first to end.
+  let status = 0;
+  for (const step of stepsOf(study, () => readStudy(program, out))) {
+    const folder = path.join(out, step.folder);
+    console.log(`\n== ${folder}`);
+    const plan = planOf(study, step, out);
+    fs.mkdirSync(path.dirname(folder), { recursive: true });
+    fs.writeFileSync(`${folder}.toml`, plan);
+    const ended = run(["sweep", `${folder}.toml`, "--out", folder]);
+    if (ended === INTERRUPTED) return ended;
+    status ||= ended;
+  }
+  return status;
 }
 
-/** @returns {number} */
-function main() {
+/** @returns {Promise<number>} */
+async function main() {
   /** @type {{ name: string, built: boolean }[]} */
   const known = JSON.parse(ask(["systems", "--json"]).stdout);
   const missing = values.systems ? [] : PRODUCTS.filter((name) => !known.some((each) => each.name === name && each.built));
@@ -66,28 +91,23 @@ function main() {
   for (const name of missing) console.log(`${name} is left out, because it is not built: see systems/${name}/README.md`);
   if (systems.length === 0) return USAGE;
   const plan = values.plan ?? (values.topology ? "sweep/original.toml" : "sweep/original-local.toml");
-  const study = { plan, systems, topology: values.topology, rate: values.rate };
+  const study = { plan, scalesCurves: !values.plan && !values.topology, systems, topology: values.topology, rate: values.rate };
   const out = values.out ?? defaultDirectory(study);
   const left = remaining(study, out);
   if (left.problem) {
     process.stderr.write(left.problem);
     return USAGE;
   }
-  console.log(`${out}: at least ${left.points} points to measure, in ${Math.ceil(left.seconds / 60)} min or more`);
-  if (values.topology !== "single_az") noteMissing(out, missing);
-  process.on("SIGINT", () => {}); // The sweep gets it too, and must be the first to end.
-  let status = 0;
-  for (const step of stepsOf(study, out)) {
-    console.log(`\n== ${step.folder}`);
-    const ended = run(sweep(step));
-    if (ended === INTERRUPTED) return ended;
-    status ||= ended;
+  if (study.topology === "single_az" && readStudy(program, out).curves.length === 0) {
+    console.error(`${out} has no study of three zones to compare one zone with; run make study on multi_az first, or name that study with OUT=DIR`);
+    return USAGE;
   }
-  const folders = EXPERIMENTS.map((name) => path.join(out, name)).filter((folder) => fs.existsSync(folder));
-  console.log();
-  const written = run(["report", "--markdown", ...folders, "sweep/published", "-o", path.join(out, "study.md")]);
+  const status = measure(study, out);
+  if (status === INTERRUPTED) return status;
+  const summary = await writeDocument(program, readStudy(program, out), readPublished(program, "sweep/published"), out);
+  console.log(`\n${summary}\n\n${path.join(out, "study.md")}`);
   if (status !== 0) console.log("Not every sweep ended with status 0; the same command measures what is missing.");
-  return status || written;
+  return status;
 }
 
-process.exitCode = main();
+process.exitCode = await main();

@@ -1,60 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The sweeps of the study, in the order in which they are measured.
-import fs from "node:fs";
+// The sweeps of the study, in the order in which they are measured. Their loads are shares of what
+// each system sustains on this machine, close to the shares that the original study used.
 import path from "node:path";
 
+import { PAUSE_US, loop } from "./claims.mjs";
+import { curveOf, median, runsOf, sustainedRate } from "./results.mjs";
+
 /**
+ * @typedef {import("./results.mjs").Results} Results
  * @typedef {object} Study
- * @property {string} plan The plan that gives the set-up and the rates of the curves.
+ * @property {string} plan The plan that gives the configuration.
+ * @property {boolean} scalesCurves The rates of the curves follow from the closed loop, and not from the plan.
  * @property {string[]} systems
- * @property {string} [topology] Of the fleet; without one, the zones are emulated.
- * @property {string} [rate] Replaces the rates of the experiments beside the curves.
- * @typedef {{ folder: string, plan: string, systems: string[], flags: string[] }} Step
+ * @property {string} [topology] The fleet's topology; without one, the zones are emulated.
+ * @property {string} [rate] Replaces the rates of the last four experiments.
+ * @typedef {Record<string, string | number | (string | number)[]>} Keys
+ * @typedef {{ folder: string, plan: string }} Step A directory below the study's, and the text of its plan.
  */
 
-/** The directories of the experiments, in the order of the document. */
-export const EXPERIMENTS = ["rates", "closed-loop", "both-loops", "paused-leader", "burst", "in-flight-limit", "pipeline", "zones"];
+const CURVE_SHARES = [0.05, 0.125, 0.25, 0.4, 0.6, 0.8, 1.1]; // of the closed loop's throughput
+const CURVE_WINDOW = "12s";
+const SATURATING_CLIENTS = 400;
+const [LOW, MODERATE, HIGH] = [0.06, 0.2, 0.5]; // of the highest sustained rate
+const PAUSE = `stop-leader@2200ms+${PAUSE_US / 1000}ms`;
+const PAUSED_RATE = 1000;
 
-const PAUSE = ["--fault", "stop-leader@2200ms+500ms"];
-const LOW_RATE = "10000";
+/** @type {(value: number) => number} */
+const rounded = (value) => Math.max(1, Math.round(Number(value.toPrecision(2))));
 
-/** The mean rate of a closed loop's repeats; 0 until each of them counts. @param {string} folder @returns {number} */
-function achievedIn(folder) {
-  const records = (fs.existsSync(path.join(folder, ".finished")) ? fs.readdirSync(folder) : [])
-    .map((name) => path.join(folder, name, "run.json")).filter((file) => fs.existsSync(file))
-    .map((file) => JSON.parse(fs.readFileSync(file, "utf8")));
-  return records.length === 0 ? 0 : records.reduce((sum, record) => sum + record.window.achieved_per_s, 0) / records.length;
+/** @type {(keys: Keys) => string[]} These values are the same in JSON and TOML. */
+const lines = (keys) => Object.entries(keys).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
+
+/** @type {(study: Study, folder: string, systems: string[], keys: Keys, own?: (system: string) => Keys) => Step[]} None without a system. */
+function step(study, folder, systems, keys, own = () => ({})) {
+  const tables = systems.flatMap((system) => ["", `[${JSON.stringify(system)}]`, ...lines(own(system))]);
+  const plan = [...lines({ extends: path.resolve(study.plan), systems, ...keys }), ...tables, ""].join("\n");
+  return systems.length > 0 ? [{ folder, plan }] : [];
+}
+
+/** @param {Study} study @param {() => Results} measured @returns {Generator<Step>} */
+function* curves(study, measured) {
+  const { systems, scalesCurves } = study;
+  yield* step(study, "closed-loop/sweep", systems, { mode: "closed", threads: scalesCurves ? SATURATING_CLIENTS : 100 });
+  if (!scalesCurves) return yield* step(study, "rates/sweep", systems, {});
+  const results = measured();
+  /** @type {(system: string) => number} */
+  const capacity = (system) => median(runsOf(results, "closed-loop", system), "achieved_per_s");
+  yield* step(study, "rates/sweep", systems.filter((system) => capacity(system) > 0), { measure: CURVE_WINDOW, order: "up" },
+    (system) => ({ rate: CURVE_SHARES.map((share) => rounded(share * capacity(system))) }));
 }
 
 /**
- * Each step is worked out when it is asked for, since an open loop needs the result of the closed one before it.
- * @param {Study} study @param {string} out @returns {Generator<Step>}
+ * Each step is worked out when it is asked for, from the results of those before it. A system that lacks them is left out.
+ * @param {Study} study @param {() => Results} measured @returns {Generator<Step>}
  */
-export function* stepsOf({ plan, systems, topology, rate }, out) {
-  /** @type {(folder: string, file: string, flags?: string[], only?: string[]) => Step} */
-  const step = (folder, file, flags = [], only = systems) =>
-    ({ folder: path.join(out, folder), plan: file, systems: only, flags: [...(file === plan ? [] : ["--extends", plan]), ...flags] });
-  const low = ["--rate", rate ?? LOW_RATE];
-  const own = topology && !rate ? [] : low;
-  if (topology === "single_az") { // The other experiments belong to three zones.
-    yield step("zones/single_az", plan, low);
-    return;
-  }
-  yield step("rates/sweep", plan);
-  yield step("closed-loop/sweep", "sweep/closed.toml");
-  const clients = topology ? "28" : "8"; // More can saturate the cores that an open loop shares with the nodes.
-  for (const system of systems) {
-    const closed = step(`both-loops/${system}-closed`, "sweep/closed.toml", ["--threads", clients], [system]);
-    yield closed;
-    const achieved = Math.round(achievedIn(closed.folder));
-    if (achieved > 0) yield step(`both-loops/${system}-open`, plan, ["--rate", String(achieved), "--burst", "1"], [system]);
-  }
-  yield step("paused-leader/open", plan, ["--rate", "1000", "--burst", "1", ...PAUSE]);
-  yield step("paused-leader/closed", "sweep/closed.toml", PAUSE);
-  yield step("burst/sweep", "sweep/burst.toml", own);
-  yield step("in-flight-limit/sweep", topology ? "sweep/cap.toml" : "sweep/cap-local.toml", own);
-  if (systems.includes("braft")) yield step("pipeline/sweep", "sweep/braft-pipeline.toml", own, ["braft"]);
-  yield step(`zones/${topology ?? "three"}`, plan, low);
-  if (!topology) yield step("zones/one", plan, [...low, "--rtt", "0"]);
+export function* stepsOf(study, measured) {
+  if (study.topology !== "single_az") yield* curves(study, measured);
+  const results = measured();
+  const systems = study.systems.filter((system) => sustainedRate(results, system) > 0);
+  /** @type {(system: string, share: number) => number | string} */
+  const load = (system, share) => study.rate ?? rounded(share * sustainedRate(results, system));
+  /** @type {(system: string) => number} Little's law gives the operations in flight at a moderate rate. */
+  const clients = (system) => rounded(MODERATE * sustainedRate(results, system) * (curveOf(results, system)?.p50_floor_us ?? 0) / 1e6);
+  /** @type {(name: string) => string[]} */
+  const only = (name) => systems.filter((system) => system === name);
+  /** @type {(folder: string, keys: Keys) => Step[]} */
+  const zones = (folder, keys) => step(study, `zones/${folder}`, systems, { burst: 1, ...keys }, (system) => ({ rate: load(system, LOW) }));
+  if (study.topology === "single_az") return yield* zones("single_az", {}); // The other experiments belong to three zones.
+
+  yield* step(study, "both-loops/closed", systems, { mode: "closed" }, (system) => ({ threads: clients(system) }));
+  const closed = measured();
+  /** @type {(system: string) => number} */
+  const achieved = (system) => Math.round(median(loop(closed, "both-loops", system, "closed"), "achieved_per_s"));
+  yield* step(study, "both-loops/open", systems.filter((system) => achieved(system) > 0), { burst: 1 }, (system) => ({ rate: achieved(system) }));
+  // The in-flight limit holds all that is due during the pause, and an election drops nothing.
+  yield* step(study, "paused-leader/open", systems, { rate: PAUSED_RATE, max_inflight: PAUSED_RATE, no_leader: "hold", burst: 1, fault: PAUSE });
+  yield* step(study, "paused-leader/closed", systems, { mode: "closed", fault: PAUSE }, (system) => ({ threads: clients(system) }));
+  yield* step(study, "burst/sweep", systems, { burst: [1, 10] },
+    (system) => ({ rate: [...new Set((system === "braft" ? [LOW, HIGH] : [system === "aeron" ? MODERATE : HIGH]).map((share) => load(system, share)))] }));
+  yield* step(study, "in-flight-limit/sweep", only("aeron"), { burst: 1 },
+    (system) => ({ rate: load(system, MODERATE), max_inflight: [2, 10, 40].map((factor) => factor * clients(system)) }));
+  yield* step(study, "pipeline/sweep", only("braft"), {}, (system) => ({ rate: load(system, HIGH),
+    set: ["pipeline=1,follower_cache=off", "pipeline=4,follower_cache=off", "pipeline=4,follower_cache=on"] }));
+  yield* zones(study.topology ?? "three", {});
+  if (!study.topology) yield* zones("one", { rtt: "0" });
 }

@@ -21,7 +21,7 @@ import org.agrona.concurrent.IdleStrategy;
 record Threading(boolean dedicated, boolean spins, long parkMaxNs, boolean sharesCores) {
   private static final long PARK_MIN_NS = 1_000;
   private static final long PARK_WITH_OWN_CORES_NS = 100_000;
-  private static final long PARK_WITH_SHARED_CORES_NS = 1_000_000;
+  private static final long PARK_WITH_SHARED_CORES_NS = 250_000;
   private static final int SHARED_THREADS = 4;
   private static final int DEDICATED_THREADS = 7;
 
@@ -33,11 +33,10 @@ record Threading(boolean dedicated, boolean spins, long parkMaxNs, boolean share
   static Threading of(Options options, int cores) {
     final boolean dedicated = options.is("threading", "dedicated", "shared");
     long parkMaxNs = options.duration("idle-max");
-    boolean sharesCores = false;
+    final long nodes = options.endpoints("clients").stream().filter(Threading::isLocal).count();
+    final long threads = Math.max(1, nodes) * (dedicated ? DEDICATED_THREADS : SHARED_THREADS);
+    final boolean sharesCores = cores < threads;
     if (parkMaxNs == 0) {
-      final long nodes = options.endpoints("clients").stream().filter(Threading::isLocal).count();
-      final long threads = Math.max(1, nodes) * (dedicated ? DEDICATED_THREADS : SHARED_THREADS);
-      sharesCores = cores < threads;
       parkMaxNs = sharesCores ? PARK_WITH_SHARED_CORES_NS : PARK_WITH_OWN_CORES_NS;
     }
     return new Threading(dedicated, options.is("idle", "spin", "backoff"), parkMaxNs, sharesCores);
@@ -83,7 +82,7 @@ record Threading(boolean dedicated, boolean spins, long parkMaxNs, boolean share
   IdleStrategy backoff() {
     if (sharesCores) {
       // Yields and very short sleeps would cost some twenty context switches after each message.
-      return new BackoffIdleStrategy(0, 0, PARK_WITH_OWN_CORES_NS, parkMaxNs);
+      return new BackoffIdleStrategy(0, 0, Math.min(PARK_WITH_OWN_CORES_NS, parkMaxNs), parkMaxNs);
     }
     return new BackoffIdleStrategy(10, 10, PARK_MIN_NS, Math.max(PARK_MIN_NS, parkMaxNs));
   }

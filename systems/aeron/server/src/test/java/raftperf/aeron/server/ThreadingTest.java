@@ -17,11 +17,11 @@ class ThreadingTest {
 
   @Test
   void pollsOftenOnlyWithACorePerThread() {
-    assertEquals(1_000, parkUs(11, "--clients", ALL_LOCAL));
+    assertEquals(250, parkUs(11, "--clients", ALL_LOCAL));
     assertEquals(100, parkUs(12, "--clients", ALL_LOCAL));
-    assertEquals(1_000, parkUs(3, "--clients", ONE_LOCAL));
+    assertEquals(250, parkUs(3, "--clients", ONE_LOCAL));
     assertEquals(100, parkUs(4, "--clients", ONE_LOCAL));
-    assertEquals(1_000, parkUs(6, "--clients", ONE_LOCAL, "--threading", "dedicated"));
+    assertEquals(250, parkUs(6, "--clients", ONE_LOCAL, "--threading", "dedicated"));
   }
 
   @Test
