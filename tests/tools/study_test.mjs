@@ -56,6 +56,11 @@ test("a curve is not testable only if a run saturated cores that client and node
     [NOT_TESTABLE, NOT_TESTABLE, AGREES, AGREES]);
 });
 
+test("a curve that ends before its knee says nothing about the knee", () => {
+  const curves = published.curves.map((curve) => ({ ...curve, points: curve.points.slice(0, 3) }));
+  assert.deepEqual(["braft-knee", "openraft-knee"].map((id) => verdictOf(id, { ...published, curves })), [NOT_MEASURED, NOT_MEASURED]);
+});
+
 test("loads follow from each system's own results", () => {
   const plans = plansOf({});
   assert.match(plans["burst/sweep"], /\["aeron"\]\nrate = \[100000\]\n\n\["braft"\]\nrate = \[9600,80000\]/);

@@ -15,7 +15,7 @@ import vm from "node:vm";
  */
 
 const COLOURS = ["#0067a5", "#c04a00", "#007a5a", "#9c3d87"];
-const FONT = "Source Sans 3, Helvetica, Arial, sans-serif";
+const FONT = "Helvetica, Arial, sans-serif";
 const WIDTH = 720;
 
 /** @type {(program: string) => { vega: any, vegaLite: any }} From the directory of raftperf's build. */

@@ -77,10 +77,10 @@ const sharedCores = (systems) => (results) => {
 const sleepingThreads = (results) => (runsOf(results, "rates", "aeron").some((row) => sharesCores(row) && row.knobs.includes("idle=backoff"))
   ? "Aeron's threads shared their cores and slept when idle. In the original each spun on its own core." : "");
 
-/** @type {(results: Results, system: string) => number} The largest rise of p50 from one rate to the next. */
+/** @type {(results: Results, system: string) => number} The largest rise of p50 from one rate to the next; NaN for a curve that ends before its knee. */
 function steepestStep(results, system) {
   const points = curveOf(results, system)?.points ?? [];
-  return points.length < 2 ? NaN : Math.max(...points.slice(1).map((point, i) => point.p50_us / points[i].p50_us));
+  return points.length < 2 || points.every(isSustained) ? NaN : Math.max(...points.slice(1).map((point, i) => point.p50_us / points[i].p50_us));
 }
 
 /** @type {(results: Results, system: string) => number} 0 if even the lowest rate is not comfortable. */
@@ -179,7 +179,7 @@ export function judge(claim, results) {
   const hasData = numbers.length > 0 && numbers.every(Number.isFinite);
   const obstacle = claim.obstacle?.(results);
   if (obstacle) return { verdict: NOT_TESTABLE, value: hasData ? text : "–", reason: obstacle };
-  if (!hasData) return { verdict: NOT_MEASURED, value: "–", reason: "A run that it needs is missing or INVALID." };
+  if (!hasData) return { verdict: NOT_MEASURED, value: "–", reason: "A run that it needs is missing or INVALID, or a curve ends before its knee." };
   if ([results.drift, 1 / results.drift].some((error) => holds(error) !== holds(1))) {
     return { verdict: NOT_TESTABLE, value: text, reason: `Repeated runs differed by ${spread(results.drift)}, which is enough to reverse the result.` };
   }
