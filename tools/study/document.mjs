@@ -70,6 +70,8 @@ export async function writeDocument(program, results, published, out) {
       ...table(["finding", "criterion", "verdict"], own.map(({ claim, verdict, reason }) => [claim.text, claim.criterion, reason ? `${verdict}. ${reason}` : verdict])));
   }
   fs.writeFileSync(path.join(out, "study.md"), `${lines.join("\n")}\n`);
-  const width = Math.max(...judged.map(({ verdict }) => verdict.length));
-  return [tally(judged), "", ...judged.map(({ claim, verdict }) => `${verdict.padEnd(width)}  ${claim.text}`)].join("\n");
+  return [AGREES, DISAGREES, NOT_TESTABLE, NOT_MEASURED].flatMap((verdict) => {
+    const findings = judged.filter((each) => each.verdict === verdict).map(({ claim }) => `  ${claim.text}`);
+    return findings.length > 0 ? [`${verdict}: ${findings.length} of ${judged.length} findings`, ...findings] : [];
+  }).join("\n");
 }
